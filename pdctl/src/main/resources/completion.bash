@@ -7,7 +7,7 @@ _pdctl() {
         word=${COMP_WORDS[i]}
         if [[ -n $skip ]]; then
             case $skip in
-                -u | --pd | --context | --bundle | --cacert | --cert | --key) connect+=("$skip" "$word") ;;
+                -u | --pd | --context | --bundle | --tidb | --cacert | --cert | --key) connect+=("$skip" "$word") ;;
             esac
             skip=
             continue

@@ -14,9 +14,11 @@ import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
+import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.tidb.TableNames;
 
 /** The findings of a command such as {@code doctor}, in the order of its checks. */
-public final class CheckReport implements TableView {
+public final class CheckReport implements TableView, NamedView {
     private static final String INDENT = "    ";
 
     /** The severity of a finding. */
@@ -115,6 +117,20 @@ public final class CheckReport implements TableView {
 
     public int size() {
         return findings.size();
+    }
+
+    @Override
+    public View withNames(TableNames names) {
+        CheckReport named = new CheckReport(commandName);
+        for (Finding one : findings) {
+            named.add(
+                    one.check(),
+                    one.verdict(),
+                    names.textWithRegions(one.text()),
+                    names.tables(one.step()),
+                    one.commands());
+        }
+        return named;
     }
 
     @Override

@@ -29,6 +29,10 @@ public enum CompletionSource implements Iterable<String> {
     /** The ids of the first few regions. */
     REGIONS,
     KEYS,
+    /** TiDB's tables, as {@code shop.orders}. */
+    TABLES,
+    /** TiDB's databases. */
+    DATABASES,
     KEYSPACE_IDS,
     RULE_IDS,
     META_SERVICE_GROUPS,

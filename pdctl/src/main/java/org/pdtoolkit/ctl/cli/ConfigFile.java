@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.render.Console;
+import org.pdtoolkit.ctl.tidb.Tidb;
 
 /**
  * The merged configuration files. The user's {@code config.toml} takes precedence over the
@@ -38,7 +39,8 @@ public final class ConfigFile {
                     "confirm",
                     CLUSTER_ID,
                     "user",
-                    "password-file");
+                    "password-file",
+                    "tidb");
 
     private final Console console;
     private final Map<String, String> texts;
@@ -96,6 +98,9 @@ public final class ConfigFile {
                         "invalid " + key + " '" + value + "' in " + files.get(0),
                         "use always or terminal");
             }
+            if (key.equals("tidb") || inContext && key.endsWith(".tidb")) {
+                Tidb.checked(value);
+            }
         }
     }
 
@@ -122,7 +127,8 @@ public final class ConfigFile {
         return new Context(
                 name,
                 text(name, "production").equals("true"),
-                text(name, "confirm").equals("always"));
+                text(name, "confirm").equals("always"),
+                text(name, "tidb"));
     }
 
     /**

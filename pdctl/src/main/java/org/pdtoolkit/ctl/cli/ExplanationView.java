@@ -9,12 +9,27 @@ import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
+import org.pdtoolkit.ctl.tidb.TableNames;
 
 /** Shows an explanation. The next steps follow the table, so that commands are not wrapped. */
-public record ExplanationView(String raw, List<Explanation.Finding> findings) implements TableView {
+public record ExplanationView(String raw, List<Explanation.Finding> findings)
+        implements TableView, NamedView {
     /** Parses a response of an explain endpoint. */
     public static ExplanationView of(String raw) {
         return new ExplanationView(raw, Explanation.parse(raw).findings());
+    }
+
+    @Override
+    public ExplanationView withNames(TableNames names) {
+        return new ExplanationView(
+                raw,
+                findings.stream()
+                        .map(
+                                one ->
+                                        one.reworded(
+                                                names.textWithRegions(one.reason()),
+                                                names.tables(one.nextStep())))
+                        .toList());
     }
 
     @Override

@@ -22,8 +22,13 @@ public final class GlobalOptions {
     public static final String YES = "--yes";
     static final String NO_HEADERS = "--no-headers";
 
+    /** The flag that asks for table names in every output format. */
+    static final String NAMES = "--names";
+
+    public static final String TIDB = "--tidb";
+
     /** The flags that also apply to the commands of a script or shell that they start. */
-    static final List<String> SWITCHES = List.of(DRY_RUN, YES, NO_HEADERS);
+    static final List<String> SWITCHES = List.of(DRY_RUN, YES, NO_HEADERS, NAMES);
 
     static final String BUNDLE = "--bundle";
 
@@ -65,6 +70,12 @@ public final class GlobalOptions {
                 "EXPR",
                 "filter the JSON with a jq expression; -r prints strings without quotes",
                 "--jq");
+        value(
+                root,
+                "ADDR|off",
+                "TiDB status port for table names; default: found through PD",
+                TIDB);
+        value(root, null, "show table names also in a pipe and in JSON", NAMES);
         value(root, null, "omit the header line of table, csv and tsv", NO_HEADERS);
         value(root, null, "validate the change and show its effect, without applying it", DRY_RUN);
         value(root, null, "show the cause of an error", "--debug");
@@ -108,7 +119,7 @@ public final class GlobalOptions {
                 output == null ? base.format() : Format.parse(output),
                 jq == null ? base.jq() : jq,
                 base.debug() || line.has("--debug"),
-                used,
+                used.withTidb(line.last(TIDB)),
                 switches);
     }
 

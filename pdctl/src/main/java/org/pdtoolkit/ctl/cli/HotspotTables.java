@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.tidb.TableNames;
 
 /**
  * Converts PD's hotspot responses, which are grouped by metric, into tables with one row per region
@@ -25,7 +27,7 @@ public final class HotspotTables {
      * Returns a table with one row per hot region, hottest first, although PD's response lists a
      * region once for each of its peers.
      */
-    public static Table hotRegions(Object page) {
+    public static Table hotRegions(Object page, TableNames names) {
         Map<String, Object> regions = new LinkedHashMap<>();
         for (String role : List.of("as_leader", "as_peer")) {
             if (Json.field(page, role) instanceof Map<?, ?> stores) {
@@ -55,7 +57,15 @@ public final class HotspotTables {
                             Json.text(region, "flow_query"),
                             Json.text(region, "hot_degree")));
         }
-        return new Table(REGION_HEADINGS, rows);
+        if (rows.stream().allMatch(row -> names.startOfRegion(row.get(0)).isEmpty())) {
+            return new Table(REGION_HEADINGS, rows);
+        }
+        rows.replaceAll(row -> with(row, names.startOfRegion(row.get(0))));
+        return new Table(with(REGION_HEADINGS, "START KEY"), rows);
+    }
+
+    private static List<String> with(List<String> row, String last) {
+        return Stream.concat(row.stream(), Stream.of(last)).toList();
     }
 
     private static boolean leads(Object region) {

@@ -3,18 +3,23 @@ package org.pdtoolkit.ctl.cli;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.preview.ChangePreview;
 import org.pdtoolkit.ctl.preview.DryRunView;
 import org.pdtoolkit.ctl.preview.Effect;
+import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Output;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.tidb.TableNames;
+import org.pdtoolkit.ctl.tidb.Tidb;
 
 /** One execution of a command: its arguments, settings, client and output. */
 public final class Invocation {
@@ -23,6 +28,8 @@ public final class Invocation {
     private final ParsedCommand line;
     private final Output output;
     private PdClient client;
+    private Tidb tidb;
+    private TableNames names;
     private int changesBefore;
     private Supplier<List<Effect>> prediction = List::of;
 
@@ -82,6 +89,35 @@ public final class Invocation {
         return asked.dryRun(isDryRun() ? write -> showDryRun(List.of(write)) : null);
     }
 
+    /** Returns the source of TiDB's tables, which is contacted on first use. */
+    public Tidb tidb() {
+        if (tidb == null) {
+            tidb = new Tidb(settings.connection(), settings.context().tidb());
+        }
+        return tidb;
+    }
+
+    /** Returns whether to do without names after a second, instead of the request timeout. */
+    public boolean isQuick() {
+        return !flag(GlobalOptions.NAMES) && option("--timeout") == null;
+    }
+
+    /** Returns the names for the output: none for scripts, unless they pass {@code --names}. */
+    public TableNames names() {
+        if (names == null) {
+            boolean asked = flag(GlobalOptions.NAMES);
+            boolean forPeople =
+                    session.console().tty().out()
+                            && settings.jq() == null
+                            && (settings.format() == null || settings.format() == Format.TABLE);
+            names =
+                    (asked || forPeople) && !tidb().isOff()
+                            ? TableNames.of(tidb(), isQuick(), this::note)
+                            : TableNames.NONE;
+        }
+        return names;
+    }
+
     public boolean isDryRun() {
         return flag(GlobalOptions.DRY_RUN);
     }
@@ -120,12 +156,16 @@ public final class Invocation {
     }
 
     private ChangePreview preview(List<Request> writes, Supplier<List<Effect>> predicted) {
-        return ChangePreview.of(
-                ChangePreview.isSlow(writes) ? client(ChangePreview.TIMEOUT) : client(),
-                this::note,
-                session.assumedWrites(settings.connection()),
-                writes,
-                predicted);
+        PdClient reader = ChangePreview.isSlow(writes) ? client(ChangePreview.TIMEOUT) : client();
+        ChangePreview preview =
+                ChangePreview.of(
+                        reader,
+                        this::note,
+                        session.assumedWrites(settings.connection()),
+                        writes,
+                        predicted);
+        preview.nameTables(reader, writes.get(0), names());
+        return preview;
     }
 
     private void showDryRun(List<Request> writes) {
@@ -165,7 +205,7 @@ public final class Invocation {
      */
     public void show(View view) {
         try {
-            output.show(view);
+            output.show(named(view));
         } catch (CtlException e) {
             boolean changed = client != null && client.writeCount() > changesBefore;
             if (!changed || e.exit() == ExitCode.BROKEN_PIPE) {
@@ -177,6 +217,22 @@ public final class Invocation {
                     e.hint(),
                     e.getCause());
         }
+    }
+
+    private View named(View view) {
+        if (view instanceof NamedView named && names().isOn()) {
+            return named.withNames(names());
+        }
+        if (view instanceof TabularResponse response
+                && flag(GlobalOptions.NAMES)
+                && names().isOn()) {
+            Object tree = response.tree();
+            Object annotated = names().annotate(tree);
+            return Objects.equals(annotated, tree)
+                    ? view
+                    : new TabularResponse(Json.pretty(annotated), response.columns());
+        }
+        return view;
     }
 
     public void success(Map<String, ?> details) {

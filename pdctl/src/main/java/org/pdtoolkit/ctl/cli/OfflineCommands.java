@@ -62,6 +62,7 @@ public final class OfflineCommands {
                     "doctor",
                     "explain store",
                     "key",
+                    "table",
                     "completion",
                     "exit",
                     "source",

@@ -2,9 +2,9 @@ package org.pdtoolkit.ctl.cli;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.ctl.keys.KeyLabel;
 import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.ctl.tidb.TableNames;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
@@ -12,16 +12,12 @@ import org.pdtoolkit.schedule.region.Region;
 public final class RegionText {
     private RegionText() {}
 
-    public static String start(Region region) {
-        return key(region.startKey(), "(start)");
+    public static String start(KeySpan keys, TableNames names) {
+        return names.start(RegionScan.hex(keys.start()));
     }
 
-    public static String end(Region region) {
-        return key(region.endKey(), "(end)");
-    }
-
-    private static String key(Bytes key, String none) {
-        return key.isEmpty() ? none : KeyLabel.of(RegionScan.hex(key));
+    public static String end(KeySpan keys, TableNames names) {
+        return keys.end().isEmpty() ? "(end)" : names.key(RegionScan.hex(keys.end()));
     }
 
     /**

@@ -17,12 +17,14 @@ import org.pdtoolkit.ctl.command.recover.RecoverCommand;
 import org.pdtoolkit.ctl.command.region.KeyCommand;
 import org.pdtoolkit.ctl.command.schedule.ExplainCommand;
 import org.pdtoolkit.ctl.command.snapshot.SnapshotCommand;
+import org.pdtoolkit.ctl.command.table.TableCommand;
 
 /** The top-level commands that only pdctl has, and upstream's pd-ctl does not. */
 final class ExtraCommands {
     static final List<String> NAMES =
             List.of(
                     "top",
+                    "table",
                     "events",
                     "audit",
                     "doctor",
@@ -60,6 +62,7 @@ final class ExtraCommands {
             case "recover" -> RecoverCommand.node();
             case "migrate" -> MigrateCommand.node();
             case "top" -> TopCommand.node();
+            case "table" -> TableCommand.node();
             case "key" -> KeyCommand.node();
             case "kv" -> KvCommand.node();
             case "explain" -> ExplainCommand.node();

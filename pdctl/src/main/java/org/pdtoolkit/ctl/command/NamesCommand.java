@@ -5,12 +5,17 @@ import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.ConfigFile;
+import org.pdtoolkit.ctl.cli.Context;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.tidb.Schema;
+import org.pdtoolkit.ctl.tidb.SqlName;
+import org.pdtoolkit.ctl.tidb.TableInfo;
+import org.pdtoolkit.ctl.tidb.Tidb;
 
 /**
  * {@code __names WHAT}: prints dynamic completion candidates, one per line, for the completion
@@ -37,7 +42,7 @@ public final class NamesCommand {
         StringBuilder text = new StringBuilder();
         for (CompletionSource live : CompletionSource.values()) {
             if (live.word().equals(call.argument(0))) {
-                read(live, call.session().console(), call.client())
+                read(live, call.session().console(), call.client(), call.settings().context())
                         .forEach(name -> text.append(name).append('\n'));
             }
         }
@@ -48,11 +53,13 @@ public final class NamesCommand {
      * Returns the candidates of a source, from PD or from local state. Omits names with control
      * characters, because shells print candidates and insert them into the line unescaped.
      */
-    public static List<String> read(CompletionSource live, Console console, PdClient client) {
-        return all(live, console, client).stream().filter(SafeText::isPrintable).toList();
+    public static List<String> read(
+            CompletionSource live, Console console, PdClient client, Context context) {
+        return all(live, console, client, context).stream().filter(SafeText::isPrintable).toList();
     }
 
-    private static List<String> all(CompletionSource live, Console console, PdClient client) {
+    private static List<String> all(
+            CompletionSource live, Console console, PdClient client, Context context) {
         return switch (live) {
             case CONTEXTS -> ConfigFile.read(console).contexts();
             // The shell completes file names itself.
@@ -60,7 +67,33 @@ public final class NamesCommand {
             case TIMESTAMP -> List.of(Long.toString(client.now().toEpochMilli() << LOGICAL_BITS));
             case NOW -> List.of(Long.toString(client.now().getEpochSecond()));
             case MEMBERS -> Members.read(client).names();
+            case DATABASES, TABLES ->
+                    sqlNames(new Tidb(client.connection(), context.tidb()).schema(), live);
             default -> ClusterNames.read(live.word(), client);
         };
+    }
+
+    /** Returns names with backticks only where {@link SqlName#parse} needs them. */
+    private static List<String> sqlNames(Schema schema, CompletionSource live) {
+        List<String> names = new ArrayList<>();
+        for (String database : schema.databases()) {
+            String typed =
+                    database.contains(".") || database.startsWith("`")
+                            ? SqlName.quote(database)
+                            : database;
+            if (live == CompletionSource.DATABASES) {
+                names.add(typed);
+                continue;
+            }
+            for (TableInfo table : schema.tables(database)) {
+                names.add(
+                        typed
+                                + "."
+                                + (table.name().startsWith("`")
+                                        ? SqlName.quote(table.name())
+                                        : table.name()));
+            }
+        }
+        return names;
     }
 }

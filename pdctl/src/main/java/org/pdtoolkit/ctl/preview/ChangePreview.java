@@ -12,6 +12,9 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.tidb.TableNames;
+import org.pdtoolkit.schedule.forecast.AffectedRegions;
 
 /**
  * The predicted effect of a command's write requests: the server's dry run, and a forecast of the
@@ -32,6 +35,7 @@ public final class ChangePreview {
 
     private final List<Effect> changes = new ArrayList<>();
     private final List<String> unchecked = new ArrayList<>();
+    private final List<String> tables = new ArrayList<>();
     private boolean validated;
 
     /** The JSON object with the regions, the warnings and the forecast. */
@@ -152,6 +156,32 @@ public final class ChangePreview {
         }
     }
 
+    /** Adds the tables that an unsafe recovery would affect to {@link #lines}. */
+    public void nameTables(PdClient client, Request write, TableNames names) {
+        for (Object regions : recovers(write) ? Json.list(outcome, "regions") : List.of()) {
+            boolean lost = Json.text(regions, "action").equals("lose-data");
+            AffectedRegions.Action action =
+                    lost ? AffectedRegions.Action.LOSE_DATA : AffectedRegions.Action.RECOVER;
+            try {
+                String list =
+                        names.tablesIn(
+                                () ->
+                                        new LocalForecast(client, note -> {})
+                                                .recoveredRegions(write, action));
+                if (!list.isEmpty()) {
+                    tables.add(
+                            (lost
+                                            ? "tables that lose data: "
+                                            : "tables that may lose recent writes: ")
+                                    + SafeText.oneLine(list));
+                }
+            } catch (CtlException | LocalForecast.Rejected e) {
+                Cancellation.check();
+                unchecked.add("the affected tables: " + e.getMessage());
+            }
+        }
+    }
+
     /** Returns whether the server has run its validation of the requests. */
     public boolean validated() {
         return validated;
@@ -173,7 +203,9 @@ public final class ChangePreview {
 
     /** Returns the forecast and its warnings as lines of text; empty if no region is affected. */
     public List<String> lines() {
-        return ForecastText.lines(outcome, earlierCount);
+        List<String> lines = ForecastText.lines(outcome, earlierCount);
+        lines.addAll(tables);
+        return lines;
     }
 
     /** Returns the JSON fields for the forecast. */

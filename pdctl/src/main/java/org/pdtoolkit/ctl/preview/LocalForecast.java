@@ -19,12 +19,14 @@ import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.TemporarySettings;
 import org.pdtoolkit.schedule.checker.Checker;
+import org.pdtoolkit.schedule.forecast.AffectedRegions;
 import org.pdtoolkit.schedule.forecast.ClusterChange;
 import org.pdtoolkit.schedule.forecast.ClusterStatus;
 import org.pdtoolkit.schedule.forecast.Forecast;
 import org.pdtoolkit.schedule.forecast.Outcome;
 import org.pdtoolkit.schedule.forecast.RecoveryForecast;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionRun;
 import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.store.StoreAssessment;
@@ -118,6 +120,27 @@ final class LocalForecast {
      * @throws Rejected if PD would refuse one of the stores
      */
     Map<String, Object> ofRecovery(Request write) {
+        RecoveryForecast forecast = recovery(write);
+        scan(forecast::add);
+        return forecast.finish(holes()).tree();
+    }
+
+    /** Returns the regions to which an unsafe recovery would do something. */
+    List<RegionRun> recoveredRegions(Request write, AffectedRegions.Action action) {
+        RecoveryForecast forecast = recovery(write);
+        List<RegionRun> regions = new ArrayList<>();
+        RegionScan.onStores(
+                client,
+                forecast.failedStores(),
+                region -> {
+                    if (forecast.actionFor(region) == action) {
+                        regions.add(RegionRun.of(region, true));
+                    }
+                });
+        return regions;
+    }
+
+    private RecoveryForecast recovery(Request write) {
         Set<Long> failed = new HashSet<>();
         for (Object item : Json.list(Json.parse(write.body()), "stores")) {
             long id = Long.parseUnsignedLong(item.toString());
@@ -133,9 +156,7 @@ final class LocalForecast {
             failed.add(id);
         }
         ClusterModel model = model(List.of());
-        RecoveryForecast forecast = new RecoveryForecast(failed, model.cluster, status(model));
-        scan(forecast::add);
-        return forecast.finish(holes()).tree();
+        return new RecoveryForecast(failed, model.cluster, status(model));
     }
 
     private ClusterModel model(List<Request> applied) {

@@ -261,7 +261,8 @@ public final class Shell {
         }
         Connection quick = session.settings().connection().withTimeout(NAMES_TIMEOUT);
         try {
-            return NamesCommand.read(live, session.console(), new PdClient(quick));
+            return NamesCommand.read(
+                    live, session.console(), new PdClient(quick), session.settings().context());
         } catch (CtlException e) {
             return List.of();
         }

@@ -2,7 +2,9 @@ package org.pdtoolkit.ctl.timeline;
 
 import java.util.Collections;
 import java.util.List;
+import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.tidb.TableRanges;
 import org.pdtoolkit.ctl.timeline.TimelineEvent.KeyRange;
 
 /**
@@ -10,13 +12,23 @@ import org.pdtoolkit.ctl.timeline.TimelineEvent.KeyRange;
  * does not list what it replaces, so it matches every store, region and key.
  *
  * @param keys {@code null} for all keys
+ * @param table {@code null}, or the table whose keys lie within {@code keys}
  */
 public record EventFilter(
         TimeRange period,
         List<String> kinds,
         List<String> stores,
         List<String> regions,
-        KeyRange keys) {
+        KeyRange keys,
+        TableRanges table) {
+    public EventFilter(
+            TimeRange period,
+            List<String> kinds,
+            List<String> stores,
+            List<String> regions,
+            KeyRange keys) {
+        this(period, kinds, stores, regions, keys, null);
+    }
 
     /** The kinds of recorded events. */
     public static final List<String> KINDS =
@@ -27,7 +39,18 @@ public record EventFilter(
     }
 
     public EventFilter withPeriod(TimeRange other) {
-        return new EventFilter(other, kinds, stores, regions, keys);
+        return new EventFilter(other, kinds, stores, regions, keys, table);
+    }
+
+    /** Returns a copy for the regions of a table and the changes that name it, if there is one. */
+    public EventFilter withTable(TableRanges only) {
+        if (only == null) {
+            return this;
+        }
+        KeyRange hull =
+                new KeyRange(
+                        "", RegionScan.hex(only.hull().start()), RegionScan.hex(only.hull().end()));
+        return new EventFilter(period, kinds, stores, regions, hull, only);
     }
 
     public boolean includesKind(String kind) {
@@ -39,8 +62,15 @@ public record EventFilter(
             return false;
         }
         return event.isSummary()
-                || (matchesIds(event.stores(), event.regions())
-                        && (keys == null || event.ranges().stream().anyMatch(keys::overlaps)));
+                || (matchesIds(event.stores(), event.regions()) && matchesKeys(event));
+    }
+
+    private boolean matchesKeys(TimelineEvent event) {
+        if (table == null) {
+            return keys == null || event.ranges().stream().anyMatch(keys::overlaps);
+        }
+        return event.ranges().stream().map(KeyRange::span).anyMatch(table::overlaps)
+                || table.isMentionedIn(event.text());
     }
 
     /** Returns whether an event with these stores and regions matches. */

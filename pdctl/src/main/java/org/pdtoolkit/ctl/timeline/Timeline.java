@@ -108,7 +108,7 @@ public final class Timeline {
         if (filter.includesKind("leader") && !anyId && filter.keys() == null) {
             addElections(past, events, gaps);
         }
-        if (filter.includesKind("change") && filter.keys() == null) {
+        if (filter.includesKind("change") && (filter.keys() == null || filter.table() != null)) {
             addChanges(past, events, gaps);
         }
         boolean supported =

@@ -1,11 +1,14 @@
 package org.pdtoolkit.ctl.timeline;
 
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
  * A recorded event, an election or an audited request.
@@ -32,6 +35,12 @@ public record TimelineEvent(
         /** Returns the range that contains only this key. */
         public static KeyRange ofKey(String hex) {
             return new KeyRange("", hex, hex + "00");
+        }
+
+        KeySpan span() {
+            return new KeySpan(
+                    Bytes.wrap(HexFormat.of().parseHex(start)),
+                    Bytes.wrap(HexFormat.of().parseHex(end)));
         }
 
         boolean overlaps(KeyRange other) {

@@ -13,7 +13,6 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.keys.KeyLabel;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -23,6 +22,7 @@ import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.ctl.tidb.TableNames;
 
 /**
  * Prints a timeline, with an event of the kind {@code gap} for each missing period. A terminal gets
@@ -102,9 +102,9 @@ public final class TimelinePrinter {
         if (!forPeople) {
             Format format = call.settings().format();
             boolean flat = format == Format.CSV || format == Format.TSV;
-            lines.forEach(event -> call.show(new EventView(event, !flat)));
+            lines.forEach(event -> call.show(new EventView(event, !flat, call.names())));
         } else if (!lines.isEmpty()) {
-            call.show(new DaysView(lines, zone, heading));
+            call.show(new DaysView(lines, zone, heading, call.names()));
             heading = DaysView.heading(lines.get(lines.size() - 1).time(), zone);
         }
         for (Gap gap : gaps) {
@@ -126,18 +126,22 @@ public final class TimelinePrinter {
         return time.truncatedTo(ChronoUnit.MILLIS).toString();
     }
 
-    /** Returns an event's text; for a split, with the keys at which the region was split. */
-    public static String text(TimelineEvent event) {
+    /** Returns an event's text with its table; for a split, with the keys at which it was split. */
+    public static String text(TimelineEvent event, TableNames names) {
         List<TimelineEvent.KeyRange> ranges = event.ranges();
         if (!event.kind().equals("split") || ranges.size() < 3) {
-            return event.text();
+            String table =
+                    ranges.isEmpty() || !names.isOn()
+                            ? ""
+                            : names.tableOf(ranges.get(0).span().start());
+            return names.text(event.text()) + (table.isEmpty() ? "" : " (" + table + ")");
         }
         // The first range is the whole region, and the others are its parts.
         List<String> keys =
                 ranges.stream()
                         .skip(2)
                         .limit(SPLIT_KEYS_SHOWN_MAX)
-                        .map(range -> KeyLabel.of(range.start()))
+                        .map(range -> names.key(range.start()))
                         .toList();
         String more = ranges.size() - 2 > keys.size() ? ", ..." : "";
         return event.text() + " (at " + String.join(", ", keys) + more + ")";
@@ -148,10 +152,11 @@ public final class TimelinePrinter {
      *
      * @param detailed false to leave out the fields that differ by kind, for a single CSV header
      */
-    private record EventView(TimelineEvent event, boolean detailed) implements View {
+    private record EventView(TimelineEvent event, boolean detailed, TableNames names)
+            implements View {
         @Override
         public String raw() {
-            return Times.utc(event.time()) + " " + SafeText.oneLine(text(event)) + "\n";
+            return Times.utc(event.time()) + " " + SafeText.oneLine(text(event, names)) + "\n";
         }
 
         @Override
@@ -163,7 +168,7 @@ public final class TimelinePrinter {
                             && !event.member().isEmpty();
             Map<String, Object> tree = new LinkedHashMap<>();
             tree.put("time", millis(event.time()));
-            tree.put("event", text(event));
+            tree.put("event", text(event, names));
             tree.put("kind", event.kind());
             tree.put("region", regions.isEmpty() ? null : regions.get(0));
             tree.put("store", stores.size() == 1 ? stores.get(0) : null);
@@ -192,7 +197,8 @@ public final class TimelinePrinter {
      *
      * @param previous the heading that is already on the screen
      */
-    private record DaysView(List<TimelineEvent> events, ZoneId zone, String previous)
+    private record DaysView(
+            List<TimelineEvent> events, ZoneId zone, String previous, TableNames names)
             implements TableView {
         private static final int DATE_CHARS = "2026-03-01 ".length();
 
@@ -208,7 +214,7 @@ public final class TimelinePrinter {
 
         @Override
         public Object tree() {
-            return events.stream().map(event -> new EventView(event, true).tree()).toList();
+            return events.stream().map(event -> new EventView(event, true, names).tree()).toList();
         }
 
         @Override
@@ -221,8 +227,8 @@ public final class TimelinePrinter {
             return new Table(List.of(), rows);
         }
 
-        private static List<String> row(String time, TimelineEvent event) {
-            return List.of(time, event.kind(), text(event));
+        private List<String> row(String time, TimelineEvent event) {
+            return List.of(time, event.kind(), text(event, names));
         }
 
         @Override
@@ -249,7 +255,8 @@ public final class TimelinePrinter {
                             + " ".repeat(Math.max(0, KIND_WIDTH - kind.length()) + 2);
             int width = columns <= 0 ? 0 : Math.max(start.length(), columns - start.length());
             String wrapped =
-                    new Table(List.of(), List.of(List.of(text(event)))).wrapped(width, paint);
+                    new Table(List.of(), List.of(List.of(text(event, names))))
+                            .wrapped(width, paint);
             String indented =
                     wrapped.stripTrailing().replace("\n", "\n" + " ".repeat(start.length()));
             return (kind.equals("gap") ? paint.as(Colors.Style.WARNING, start) : start)

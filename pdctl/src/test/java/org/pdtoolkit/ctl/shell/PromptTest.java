@@ -56,7 +56,7 @@ class PromptTest {
         assertEquals("10.0.1.5:2379 (pd2)> ", Prompt.of(settings(Context.NONE), LED, Colors.NONE));
         assertEquals(
                 "tokyo (pd2)> ",
-                Prompt.of(settings(new Context("tokyo", false, false)), LED, Colors.NONE));
+                Prompt.of(settings(new Context("tokyo", false, false, "")), LED, Colors.NONE));
         assertEquals(
                 "10.0.1.5:2379 (no response)> ",
                 Prompt.of(
@@ -67,8 +67,9 @@ class PromptTest {
 
     @Test
     void productionIsWhiteOnRed() {
-        String test = Prompt.of(settings(new Context("tokyo", false, false)), LED, colours());
-        String production = Prompt.of(settings(new Context("tokyo", true, false)), LED, colours());
+        String test = Prompt.of(settings(new Context("tokyo", false, false, "")), LED, colours());
+        String production =
+                Prompt.of(settings(new Context("tokyo", true, false, "")), LED, colours());
 
         assertTrue(production.startsWith("\u001b[1;97;41mtokyo\u001b[0m "), production);
         assertTrue(!test.contains(";41m"), test);

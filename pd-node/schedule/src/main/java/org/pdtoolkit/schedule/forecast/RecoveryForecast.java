@@ -43,11 +43,25 @@ public final class RecoveryForecast {
     }
 
     public void add(Region region) {
-        if (region.peers().stream().allMatch(peer -> peer.witness() || !survives(peer))) {
-            lost.add(region);
-        } else if (!Quorum.holds(region.peers(), i -> survives(region.peers().get(i)))) {
-            recovered.add(region);
+        Action action = actionFor(region);
+        if (action != null) {
+            (action == Action.LOSE_DATA ? lost : recovered).add(region);
         }
+    }
+
+    /** Returns what the recovery would do to a region, or null if the region keeps its quorum. */
+    public Action actionFor(Region region) {
+        if (region.peers().stream().allMatch(peer -> peer.witness() || !survives(peer))) {
+            return Action.LOSE_DATA;
+        }
+        return Quorum.holds(region.peers(), i -> survives(region.peers().get(i)))
+                ? null
+                : Action.RECOVER;
+    }
+
+    /** Returns the stores that the recovery gives up, including tombstones. */
+    public Set<Long> failedStores() {
+        return Set.copyOf(failed);
     }
 
     private boolean survives(Peer peer) {

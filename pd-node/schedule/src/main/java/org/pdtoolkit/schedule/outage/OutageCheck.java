@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.StringJoiner;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
@@ -39,6 +40,7 @@ public final class OutageCheck extends RegionSink {
     private final Map<Cause, Tally> tallies = new EnumMap<>(Cause.class);
     private final Set<Long> unconfirmed = new HashSet<>();
     private long affected;
+    private BiConsumer<Cause, Region> listener = (cause, region) -> {};
 
     /**
      * Starts a check.
@@ -55,6 +57,11 @@ public final class OutageCheck extends RegionSink {
                 tally(Cause.NO_SUCH_STORE).stores.add(store);
             }
         }
+    }
+
+    /** Sets the listener for every region with a problem. The verdict has only examples. */
+    public void onProblem(BiConsumer<Cause, Region> action) {
+        listener = action;
     }
 
     /** Returns the verdict. Call this after the last region. */
@@ -212,6 +219,7 @@ public final class OutageCheck extends RegionSink {
      * @param blamed the state of the voters whose stores the problem names; null for none
      */
     private void record(Cause cause, Region region, Configuration peers, Availability blamed) {
+        listener.accept(cause, region);
         Tally tally = tally(cause);
         for (int i = 0; i < peers.size(); i++) {
             if (peers.votes(i)

@@ -109,6 +109,17 @@ public final class Bundle implements Transport {
     }
 
     @Override
+    public Optional<String> recordedTables() {
+        return Optional.of(manifest.tablesFile())
+                .filter(archive::has)
+                .map(file -> Recordings.withoutBom(archive.read(file, Recordings.BODY_BYTES_MAX)));
+    }
+
+    public boolean isRedacted() {
+        return manifest.redacted();
+    }
+
+    @Override
     public Response http(Endpoint member, Request request, BodyReader reader, long nanosMax)
             throws IOException {
         Query query = Query.of(request.path());

@@ -49,6 +49,7 @@ public final class BundleWriter {
     private final Instant time;
     private final List<Endpoint> endpoints;
     private final boolean redacted;
+    private String tablesFile = "";
     private final FileNames names = new FileNames();
     private final Map<String, String> directoriesByUrl = new HashMap<>();
     private final List<Manifest.Member> members = new ArrayList<>();
@@ -188,6 +189,11 @@ public final class BundleWriter {
         return file;
     }
 
+    /** Adds the JSON of TiDB's tables. */
+    public void tables(InputStream json) throws IOException {
+        tablesFile = file(null, "tidb-tables.json", json);
+    }
+
     /** Lists a part that could not be collected. */
     public void missing(String what, String why) {
         missing.add(new Manifest.Missing(what, why));
@@ -204,7 +210,8 @@ public final class BundleWriter {
                         members,
                         missing,
                         regionsComplete ? regionFiles : null,
-                        recordings);
+                        recordings,
+                        tablesFile);
         write(
                 Manifest.FILE,
                 new ByteArrayInputStream(manifest.toJson().getBytes(StandardCharsets.UTF_8)));

@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.client.Json;
  *
  * <pre>
  * manifest.json          this record
+ * tidb-tables.json       the names of TiDB's tables, indexes and partitions
  * cluster/               responses that are the same from every member
  * cluster/regions/       all regions in key order, one JSON object per line
  * members/NAME/          a member's own responses, log and thread dump
@@ -22,6 +23,7 @@ import org.pdtoolkit.ctl.client.Json;
  *
  * @param time when the collection started
  * @param endpoints the addresses that pdctl was given
+ * @param tablesFile the file with the names of TiDB's tables; empty for none
  * @param regionFiles the files of the region list; {@code null} if it is missing or incomplete
  */
 record Manifest(
@@ -31,7 +33,8 @@ record Manifest(
         List<Member> members,
         List<Missing> missing,
         List<String> regionFiles,
-        List<Recording> recordings) {
+        List<Recording> recordings,
+        String tablesFile) {
     static final String FILE = "manifest.json";
     static final String FORMAT = "pdctl-debug-bundle";
     static final int VERSION = 1;
@@ -52,6 +55,7 @@ record Manifest(
         json.put("members", members.stream().map(Manifest::toJson).toList());
         json.put("missing", missing.stream().map(Manifest::toJson).toList());
         json.put("region_files", regionFiles);
+        json.put("tables_file", tablesFile);
         json.put("requests", recordings.stream().map(Recording::toJson).toList());
         return Json.pretty(json);
     }
@@ -91,7 +95,8 @@ record Manifest(
                 Json.field(json, "region_files") == null
                         ? null
                         : strings(json, "region_files").stream().distinct().toList(),
-                Json.list(json, "requests").stream().map(Recording::parse).toList());
+                Json.list(json, "requests").stream().map(Recording::parse).toList(),
+                Json.text(json, "tables_file"));
     }
 
     private static List<String> strings(Object json, String name) {

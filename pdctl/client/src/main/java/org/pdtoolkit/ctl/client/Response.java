@@ -13,6 +13,11 @@ public record Response(Endpoint from, int status, String body, ErrorDetails erro
         return status >= 200 && status < 300;
     }
 
+    /** Returns whether this is TiDB's error for a database or table that does not exist. */
+    public boolean isUnknownToTidb() {
+        return ServerErrors.isUnknownTidbObject(this);
+    }
+
     /**
      * Returns the first line of the message in the body. PD sends a message as plain text, as a
      * JSON string, or as an object with a {@code msg} or {@code error} field.

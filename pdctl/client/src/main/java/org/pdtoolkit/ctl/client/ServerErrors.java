@@ -144,4 +144,13 @@ final class ServerErrors {
                         || said.matches("(?i).*(not found|exist).*");
         return aboutExistence ? ListCommandHints.hint(said) : "";
     }
+
+    /** Returns whether TiDB's status port says that a database or table does not exist. */
+    static boolean isUnknownTidbObject(Response response) {
+        String message = response.body();
+        return response.status() == 400
+                && (message.startsWith("[schema:1146]")
+                        || message.startsWith("[schema:1049]")
+                        || message.startsWith("All tables are not found"));
+    }
 }

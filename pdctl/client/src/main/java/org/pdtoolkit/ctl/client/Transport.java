@@ -40,4 +40,9 @@ public interface Transport {
     default Optional<Instant> recordedAt() {
         return Optional.empty();
     }
+
+    /** Returns the JSON of the TiDB tables that were saved with the responses, if any. */
+    default Optional<String> recordedTables() {
+        return Optional.empty();
+    }
 }

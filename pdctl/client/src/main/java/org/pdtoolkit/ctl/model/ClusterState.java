@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
@@ -82,10 +83,7 @@ public record ClusterState(
             if (stores.isEmpty()) {
                 return new ClusterState(members, ill, stores, 0, List.of(), List.of());
             }
-            List<Hot> hot = new ArrayList<>();
-            addHot(hot, "write", reads.tree(HOT_WRITES));
-            addHot(hot, "read", reads.tree(HOT_READS));
-            hot.sort(Comparator.comparingDouble(Hot::rate).reversed());
+            List<Hot> hot = hot(reads::tree);
             List<String> operators =
                     Json.items(reads.tree(OPERATORS)).stream().map(String::valueOf).toList();
             long count = JsonNumbers.unsigned(reads.tree(REGION_COUNT), "count");
@@ -122,6 +120,19 @@ public record ClusterState(
         }
 
         return stores;
+    }
+
+    /** Reads the hot regions, hottest first. */
+    public static List<Hot> readHot(PdClient client) {
+        return hot(path -> client.json("get the hotspots", path));
+    }
+
+    private static List<Hot> hot(Function<String, Object> responses) {
+        List<Hot> hot = new ArrayList<>();
+        addHot(hot, "write", responses.apply(HOT_WRITES));
+        addHot(hot, "read", responses.apply(HOT_READS));
+        hot.sort(Comparator.comparingDouble(Hot::rate).reversed());
+        return hot;
     }
 
     private static void addHot(List<Hot> hot, String kind, Object tree) {

@@ -25,7 +25,11 @@ public record Explanation(List<Finding> findings) {
             String store,
             String cause,
             boolean blocking,
-            String nextStep) {}
+            String nextStep) {
+        public Finding reworded(String newReason, String newStep) {
+            return new Finding(who, newReason, store, cause, blocking, newStep);
+        }
+    }
 
     public static Explanation parse(String body) {
         List<Finding> findings = new ArrayList<>();

@@ -2,6 +2,8 @@ package org.pdtoolkit.ctl.model;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +22,7 @@ import org.pdtoolkit.schedule.outage.OutageVerdict;
 import org.pdtoolkit.schedule.outage.RegionSink;
 import org.pdtoolkit.schedule.outage.StoreHealth;
 import org.pdtoolkit.schedule.outage.ToleranceCheck;
+import org.pdtoolkit.schedule.region.RegionRun;
 import org.pdtoolkit.schedule.store.StoreAssessment;
 
 /**
@@ -128,6 +131,37 @@ public final class Outages {
             }
             client.pause(POLL_MILLIS);
         }
+    }
+
+    /** Returns the regions on a verdict's stores that would become unavailable. */
+    public List<RegionRun> endangered(OutageVerdict verdict) {
+        Set<Long> failing = new HashSet<>();
+        Set<Cause> unknown =
+                EnumSet.of(Cause.NOT_REPORTED, Cause.STORE_UNKNOWN, Cause.UNKNOWN_OPERATOR);
+        verdict.problems().stream()
+                .filter(problem -> unknown.stream().noneMatch(problem::is))
+                .forEach(
+                        problem ->
+                                problem.examples()
+                                        .forEach(example -> failing.add(example.region())));
+        OutageCheck check = new OutageCheck(facts(), verdict.stores(), 0);
+        check.onProblem(
+                (cause, region) -> {
+                    if (verdict.has(cause) && !unknown.contains(cause)) {
+                        failing.add(region.id());
+                    }
+                });
+        List<RegionRun> regions = new ArrayList<>();
+        RegionScan.onStores(
+                client,
+                verdict.stores(),
+                region -> {
+                    check.add(region, RegionScan.isReported(region));
+                    if (failing.contains(region.id())) {
+                        regions.add(RegionRun.of(region, true));
+                    }
+                });
+        return regions;
     }
 
     /** Returns the failures that all regions survive, judging by the heartbeats so far. */

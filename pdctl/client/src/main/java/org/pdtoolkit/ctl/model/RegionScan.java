@@ -8,8 +8,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.pdtoolkit.bytes.Bytes;
@@ -40,21 +43,64 @@ public final class RegionScan {
      * builds each response in memory. Regions that merge between two pages overlap.
      */
     public static void all(PdClient client, Consumer<Region> action) {
+        in(client, KeySpan.ALL, action);
+    }
+
+    /** Like {@link #all}, for the regions that overlap a span. */
+    public static void in(PdClient client, KeySpan span, Consumer<Region> action) {
         List<Region> page = new ArrayList<>();
-        Bytes from = Bytes.EMPTY;
+        Bytes from = span.start();
         do {
-            String key = HexFormat.of().withPrefix("%").formatHex(from.toArray());
             client.read(
                     "get the regions",
-                    "/pd/api/v1/regions/key?key=" + key + "&limit=" + PAGE_REGIONS,
+                    pagePath(new KeySpan(from, span.end())),
                     body -> {
                         page.clear();
                         parse(body, (region, count) -> page.add(region));
                     });
             page.forEach(action);
             Bytes end = page.isEmpty() ? Bytes.EMPTY : page.get(page.size() - 1).endKey();
-            from = end.compareTo(from) > 0 ? end : Bytes.EMPTY;
+            from = end.compareTo(from) > 0 && span.contains(end) ? end : Bytes.EMPTY;
         } while (!from.isEmpty());
+    }
+
+    /** Returns the path for the first page of the regions that overlap a span. */
+    public static String pagePath(KeySpan span) {
+        return "/pd/api/v1/regions/key?key="
+                + escaped(span.start())
+                + (span.end().isEmpty() ? "" : "&end_key=" + escaped(span.end()))
+                + "&limit="
+                + PAGE_REGIONS;
+    }
+
+    static String escaped(Bytes key) {
+        return HexFormat.of().withPrefix("%").formatHex(key.toArray());
+    }
+
+    /** Passes each region with a peer on any of the stores to {@code action}, once. */
+    public static void onStores(PdClient client, Collection<Long> stores, Consumer<Region> action) {
+        Set<Long> seen = new HashSet<>();
+        for (long store : stores) {
+            String id = Long.toUnsignedString(store);
+            client.read(
+                    "get the regions of store " + id,
+                    "/pd/api/v1/regions/store/" + id,
+                    body ->
+                            parse(
+                                    body,
+                                    (region, count) -> {
+                                        if (seen.add(region.id())) {
+                                            action.accept(region);
+                                        }
+                                    }));
+        }
+    }
+
+    /** Reads one region, or returns {@code null} if PD does not know it. */
+    public static Region byId(PdClient client, String id) {
+        List<Region> found =
+                list(client.get("get the region", "/pd/api/v1/region/id/" + id).body());
+        return found.isEmpty() || found.get(0).id() == 0 ? null : found.get(0);
     }
 
     /**

@@ -40,7 +40,7 @@ public record RegionSummary(
         return regions;
     }
 
-    private static RegionSummary of(Region region, Map<List<Long>, List<Long>> combinations) {
+    public static RegionSummary of(Region region, Map<List<Long>, List<Long>> combinations) {
         List<Long> stores = region.peers().stream().map(Peer::storeId).toList();
         return new RegionSummary(
                 RegionScan.hex(region.startKey()),

@@ -194,6 +194,7 @@ public final class ContextCommand {
         add(text, "cert", absolute(connection.cert()));
         add(text, "key", absolute(connection.key()));
         add(text, "confirm", call.flag(CONFIRM) ? call.option(CONFIRM) : "");
+        add(text, "tidb", call.flag(GlobalOptions.TIDB) ? call.option(GlobalOptions.TIDB) : "");
         return text.append(call.flag(PRODUCTION) ? "production = true\n" : "").toString();
     }
 

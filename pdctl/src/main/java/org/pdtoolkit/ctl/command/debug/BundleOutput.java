@@ -67,6 +67,9 @@ final class BundleOutput {
         for (Contents.File file : contents.files()) {
             copy(file.data(), filter(file), body -> writer.file(file.member(), file.name(), body));
         }
+        if (contents.tables() != null) {
+            writer.tables(contents.tables().open());
+        }
         List<Spool.Data> pages = contents.regionPages();
         for (int i = 0; i < pages.size(); i++) {
             progress.update("regions: " + 100 * i / pages.size() + "%");

@@ -9,10 +9,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.cli.Settings;
@@ -31,6 +35,10 @@ import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Console;
+import org.pdtoolkit.ctl.tidb.Catalog;
+import org.pdtoolkit.ctl.tidb.SavedSchema;
+import org.pdtoolkit.ctl.tidb.TableKeys;
+import org.pdtoolkit.ctl.tidb.Tidb;
 
 /**
  * Collects the data of a cluster. Runs pdctl's own commands through the {@link Recorder}, so a
@@ -118,6 +126,7 @@ final class ClusterCollector {
     private final Recorder recorder;
     private final Connection given;
     private final Connection patient;
+    private final SortedSet<Long> tableIds = new TreeSet<>();
     private Connection leader;
     private Instant time;
 
@@ -171,6 +180,22 @@ final class ClusterCollector {
             contents.missing("stores, regions, scheduling and settings", leaderFailure);
         }
         return states;
+    }
+
+    /** Saves the names of TiDB's tables, if the regions have keys of tables. */
+    void tables(Tidb tidb) {
+        if (tableIds.isEmpty()) {
+            return;
+        }
+        progress.step("Reading the table names from TiDB");
+        try {
+            contents.setTables(
+                    contents.spool()
+                            .store(SavedSchema.json(Catalog.read(tidb.schema(), tableIds))));
+        } catch (CtlException e) {
+            Cancellation.check();
+            contents.missing("table names", e.getMessage());
+        }
     }
 
     /** Returns the time at which doctor saw the cluster. */
@@ -377,6 +402,10 @@ final class ClusterCollector {
                         if (path.size() == 2 && path.get(1).equals("end_key")) {
                             regions++;
                             endKey = value;
+                            long table = TableKeys.idOf(Bytes.wrap(HexFormat.of().parseHex(value)));
+                            if (table != TableKeys.NO_TABLE) {
+                                tableIds.add(table);
+                            }
                         }
                         return value;
                     });

@@ -33,6 +33,7 @@ final class Contents {
     private final List<File> files = new ArrayList<>();
     private final Set<Missing> missing = new LinkedHashSet<>();
     private List<Spool.Data> regionPages = List.of();
+    private Spool.Data tables;
 
     Contents(Spool spool) {
         this.spool = spool;
@@ -56,6 +57,15 @@ final class Contents {
 
     synchronized List<Missing> missing() {
         return List.copyOf(missing);
+    }
+
+    synchronized void setTables(Spool.Data json) {
+        tables = json;
+    }
+
+    /** Returns the names of TiDB's tables, or {@code null}. */
+    synchronized Spool.Data tables() {
+        return tables;
     }
 
     /** Sets all regions, in pages of {@code regions/key}. */

@@ -49,10 +49,14 @@ public final class DebugCommand {
                                         "Saves the cluster's state, history and logs to a file.",
                                         call -> bundle(call, runner))
                                 .argument("FILE", "the zip file to create", CompletionSource.FILES)
-                                .flag(REDACT, "replace region keys by numbers in the same order")
+                                .flag(
+                                        REDACT,
+                                        "replace keys by numbers in the same order; omit table"
+                                                + " names")
                                 .flag(FORCE, "replace FILE if it exists")
                                 .about(
-                                        "Saves the stores, regions, settings and doctor's findings,"
+                                        "Saves the stores, regions, settings, table names and"
+                                                + " doctor's findings,"
                                                 + " and from each member that responds its history,"
                                                 + " metrics, recent log and thread dump. Works"
                                                 + " without a quorum, and lists what it could not"
@@ -103,6 +107,9 @@ public final class DebugCommand {
         Contents contents = new Contents(spool);
         ClusterCollector collector = new ClusterCollector(call, runner, contents, progress);
         MemberStates states = collector.collect();
+        if (!call.flag(REDACT) && !call.tidb().isOff()) {
+            collector.tables(call.tidb());
+        }
         BundleOutput output = new BundleOutput(contents, collector.exchanges(), progress);
         if (call.flag(REDACT)) {
             progress.step("Sorting the keys");

@@ -8,12 +8,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.NamedView;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.OperatorText;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
+import org.pdtoolkit.ctl.tidb.TableNames;
 import org.pdtoolkit.ctl.timeline.EventFilter;
 
 /**
@@ -22,7 +24,7 @@ import org.pdtoolkit.ctl.timeline.EventFilter;
  * @param kind leader, member, store, operator, regions, connection or summary
  * @param subject the member name, store id or region id, depending on the kind; may be empty
  */
-record Event(Instant at, String kind, String subject, String text) implements TableView {
+record Event(Instant at, String kind, String subject, String text) implements TableView, NamedView {
     static Event of(String kind, String subject, String text) {
         return new Event(Instant.now(), kind, subject, text);
     }
@@ -40,6 +42,11 @@ record Event(Instant at, String kind, String subject, String text) implements Ta
                         && filter.matchesIds(
                                 kind.equals("store") ? List.of(subject) : List.of(),
                                 kind.equals("operator") ? List.of(subject) : List.of()));
+    }
+
+    @Override
+    public Event withNames(TableNames names) {
+        return new Event(at, kind, subject, names.textWithRegions(text));
     }
 
     @Override

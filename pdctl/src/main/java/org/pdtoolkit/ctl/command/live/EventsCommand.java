@@ -9,18 +9,23 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.cli.TimeOptions;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterState;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.OperatorText;
+import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.text.TimeParser;
 import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.tidb.TableRanges;
 import org.pdtoolkit.ctl.timeline.EventFilter;
 import org.pdtoolkit.ctl.timeline.Timeline;
 import org.pdtoolkit.ctl.timeline.TimelinePrinter;
+import org.pdtoolkit.schedule.region.Region;
 
 /** {@code events}: prints one line for each past or new change in the cluster. */
 public final class EventsCommand {
@@ -41,7 +46,7 @@ public final class EventsCommand {
                 .option(STORE, "ID", "only events of these stores", CompletionSource.STORES)
                 .option(REGION, "ID", "only events of these regions")
                 .option(KIND, "KIND", "only events of these kinds", EventFilter.KINDS);
-        return TimelinePrinter.withLimit(node)
+        return TimelinePrinter.withLimit(TableOption.addTo(node))
                 .flag("-f", FOLLOW, "keep printing new events until Ctrl-C")
                 .about(
                         "With --since or a filter, merges the histories of all members, also"
@@ -54,7 +59,14 @@ public final class EventsCommand {
     }
 
     private static void run(Invocation call) {
-        if (Stream.of(TimeOptions.SINCE, TimeOptions.UNTIL, STORE, REGION, KIND, "--limit")
+        if (Stream.of(
+                                TimeOptions.SINCE,
+                                TimeOptions.UNTIL,
+                                STORE,
+                                REGION,
+                                KIND,
+                                "--limit",
+                                TableOption.FLAG)
                         .allMatch(name -> call.option(name) == null)
                 && !call.client().connection().isOffline()) {
             if (!call.flag(FOLLOW) && call.session().console().tty().out()) {
@@ -75,11 +87,12 @@ public final class EventsCommand {
         TimeRange period = TimeOptions.range(call, onlyNew ? Duration.ZERO : Duration.ofDays(1));
         EventFilter filter =
                 new EventFilter(
-                        Timeline.openEnded(period, endsNow),
-                        kinds(call),
-                        ids(call, STORE, "store id"),
-                        ids(call, REGION, "region id"),
-                        null);
+                                Timeline.openEnded(period, endsNow),
+                                kinds(call),
+                                ids(call, STORE, "store id"),
+                                ids(call, REGION, "region id"),
+                                null)
+                        .withTable(TableOption.read(call));
         int limit = TimelinePrinter.limit(call);
         Instant readAt = call.client().now();
         Timeline.Result result = Timeline.open(call.client().connection()).read(filter, limit);
@@ -91,7 +104,7 @@ public final class EventsCommand {
         }
         if (follow && !result.supported()) {
             call.note("this server keeps no history; polling its state instead");
-            watch(call, event -> event.matches(filter));
+            watch(call, event -> event.matches(filter) && isOfTable(call, event, filter.table()));
         } else if (follow) {
             RecordedEvents events =
                     new RecordedEvents(call.client(), filter, printer, result, readAt);
@@ -100,6 +113,15 @@ public final class EventsCommand {
                 events.poll();
             }
         }
+    }
+
+    private static boolean isOfTable(Invocation call, Event event, TableRanges table) {
+        if (table == null || !event.kind().equals("operator")) {
+            return table == null || event.kind().equals("connection");
+        }
+        Region region =
+                Cancellation.orElse(() -> RegionScan.byId(call.client(), event.subject()), null);
+        return region == null || table.overlaps(region.span());
     }
 
     private static Stream<String> values(Invocation call, String option) {

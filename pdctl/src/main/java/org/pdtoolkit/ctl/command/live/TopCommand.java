@@ -1,6 +1,8 @@
 package org.pdtoolkit.ctl.command.live;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Connection;
@@ -11,6 +13,7 @@ import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.FullScreen;
 import org.pdtoolkit.ctl.render.Keyboard;
 import org.pdtoolkit.ctl.text.Durations;
+import org.pdtoolkit.ctl.tidb.TableNames;
 
 /** {@code top}: a live dashboard of the cluster. */
 public final class TopCommand {
@@ -67,7 +70,9 @@ public final class TopCommand {
             return;
         }
         console.refreshSize();
-        TopPage page = new TopPage(call.settings(), first, console.screen(), console.paint());
+        TopPage page =
+                new TopPage(
+                        call.settings(), first, console.screen(), console.paint(), call.names());
         console.writeStyled(page.snapshot(overview));
         if (first.failure() != null) {
             throw first.failure();
@@ -80,6 +85,9 @@ public final class TopCommand {
         PdClient sleeper = call.failFastClient();
         long sampledAt = System.nanoTime();
         long drawnAt = sampledAt;
+        // A note would be overdrawn, so it follows when top ends.
+        List<String> notes = new CopyOnWriteArrayList<>();
+        TableNames names = call.names().inBackground(notes::add);
         try (FullScreen screen = new FullScreen(console);
                 TopControls controls = new TopControls(overview);
                 TopFeed<TopSample> feed =
@@ -111,7 +119,8 @@ public final class TopCommand {
                                     call.settings(),
                                     overview.sample(),
                                     console.screen(),
-                                    console.paint());
+                                    console.paint(),
+                                    names);
                     screen.draw(page.live(controls, late, screen.hasKeys()));
                     drawnAt = now;
                 }
@@ -119,6 +128,8 @@ public final class TopCommand {
             }
         } catch (CtlException e) {
             throw e.exit() == ExitCode.INTERRUPTED ? CtlException.alreadyReported(e.exit()) : e;
+        } finally {
+            notes.forEach(call::note);
         }
     }
 

@@ -17,9 +17,10 @@ import org.pdtoolkit.ctl.render.Sections;
 import org.pdtoolkit.ctl.render.Sparkline;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Sizes;
+import org.pdtoolkit.ctl.tidb.TableNames;
 
 /** Renders one screen of {@code top}. */
-record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint) {
+record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint, TableNames names) {
     private static final int NARROW_COLUMNS = 80;
     private static final int BAR_COLUMNS = 6;
     private static final int BAR_COLUMNS_MAX = 20;
@@ -135,19 +136,27 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint)
             return;
         }
         List<String> hot = new ArrayList<>();
+        boolean named = false;
         List<String> listed = overview.stores().stream().map(ClusterState.Store::id).toList();
         for (ClusterState.Hot each : state.hot()) {
             if (!overview.filter().isEmpty() && !listed.contains(each.store())) {
                 continue;
             }
+            String flow = Sizes.text(each.rate()) + "/s";
+            String start = hot.size() < screen.rows() ? names.startOfRegion(each.region()) : "";
+            named |= !start.isEmpty();
             hot.add(
                     SafeText.cell(paint.sanitize(each.region()), 14)
                             + SafeText.cell(paint.sanitize(each.store()), 11)
                             + SafeText.cell(each.kind(), 9)
-                            + Sizes.text(each.rate())
-                            + "/s");
+                            + (start.isEmpty()
+                                    ? flow
+                                    : SafeText.cell(flow, 13) + paint.sanitize(start)));
         }
-        page.section("HOT REGION    STORE      KIND     FLOW", 1, hot);
+        page.section(
+                "HOT REGION    STORE      KIND     FLOW" + (named ? "         START KEY" : ""),
+                1,
+                hot);
         List<String> operators = new ArrayList<>();
         state.operators()
                 .forEach(text -> operators.add(paint.sanitize(OperatorText.of(text).brief())));

@@ -58,13 +58,12 @@ final class TopRegionView implements TopView {
     }
 
     private static TopRegions.Row region(PdClient client, String id) {
-        List<Region> found =
-                RegionScan.list(client.get("get the region", "/pd/api/v1/region/id/" + id).body());
-        if (found.isEmpty() || found.get(0).id() == 0) {
+        Region found = RegionScan.byId(client, id);
+        if (found == null) {
             throw new CtlException(
                     ExitCode.NOT_FOUND, "PD does not know the region; it may have been merged", "");
         }
-        return TopRegions.Row.of(found.get(0));
+        return TopRegions.Row.of(found);
     }
 
     private static ExplanationView explanation(PdClient client, String id) {
@@ -106,7 +105,11 @@ final class TopRegionView implements TopView {
                 lines(
                         explanation,
                         page,
-                        view -> view.render(page.screen(), page.paint()).lines().toList()));
+                        view ->
+                                view.withNames(page.names())
+                                        .render(page.screen(), page.paint())
+                                        .lines()
+                                        .toList()));
         lines.addAll(heading(history.title("HISTORY, NEWEST FIRST"), page));
         lines.addAll(lines(history, page, found -> events(found.result(), page)));
         scrollMax = Math.max(0, lines.size() - Math.max(1, sections.freeRows() - TITLE_ROWS));
@@ -128,7 +131,9 @@ final class TopRegionView implements TopView {
     }
 
     private static List<String> state(TopRegions.Row row, TopPage page) {
-        List<String> lines = new ArrayList<>(page.wrapped(row.start() + " to " + row.end()));
+        List<String> lines =
+                new ArrayList<>(
+                        page.wrapped(row.start(page.names()) + " to " + row.end(page.names())));
         String peers = "stores " + RegionText.peers(row.region()) + " (*=leader)";
         lines.addAll(page.wrapped(row.sizeMib() + " MiB, " + peers));
         return lines;
@@ -144,7 +149,9 @@ final class TopRegionView implements TopView {
         for (int i = result.events().size() - 1; i >= 0; i--) {
             TimelineEvent event = result.events().get(i);
             lines.addAll(
-                    page.wrapped(time(event.time(), zone) + "  ", TimelinePrinter.text(event)));
+                    page.wrapped(
+                            time(event.time(), zone) + "  ",
+                            TimelinePrinter.text(event, page.names())));
         }
         if (result.events().isEmpty() && result.supported()) {
             lines.add("found no events in the last " + PERIOD.toDays() + " days");

@@ -7,6 +7,7 @@ import java.util.PriorityQueue;
 import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.ctl.tidb.TableNames;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
@@ -55,12 +56,12 @@ record TopRegions(List<Row> rows, long total, long matching) {
                     region);
         }
 
-        String start() {
-            return RegionText.start(region);
+        String start(TableNames names) {
+            return RegionText.start(region.span(), names);
         }
 
-        String end() {
-            return RegionText.end(region);
+        String end(TableNames names) {
+            return RegionText.end(region.span(), names);
         }
 
         /** Returns the role of the store's peer. PD knows no leader before the first heartbeat. */
@@ -82,7 +83,11 @@ record TopRegions(List<Row> rows, long total, long matching) {
                     || filter.matches(
                             id,
                             String.join(
-                                    " ", role(store), start(), end(), RegionText.peers(region)));
+                                    " ",
+                                    role(store),
+                                    start(TableNames.NONE),
+                                    end(TableNames.NONE),
+                                    RegionText.peers(region)));
         }
     }
 

@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.command.live.TopRegions.Row;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Sections;
 import org.pdtoolkit.ctl.text.Sizes;
+import org.pdtoolkit.ctl.tidb.TableNames;
 
 /** The view of {@code top} that lists the regions of a store. */
 final class TopStoreView implements TopView {
@@ -99,9 +100,12 @@ final class TopStoreView implements TopView {
         page.wrapped(read.title(summary(regions))).forEach(sections::head);
         List<List<String>> table = new ArrayList<>();
         table.add(List.of("REGION", "ROLE", "SIZE", "WRITTEN", "READ", "STORES", "START", "END"));
-        regions.rows().forEach(row -> table.add(cells(row)));
-        int[] widths = widths(table, page.screen().width());
         int selected = cursor.index(ids());
+        for (Row row : regions.rows()) {
+            boolean nearScreen = Math.abs(table.size() - 1 - selected) < page.screen().rows();
+            table.add(cells(row, nearScreen ? page.names() : TableNames.NONE));
+        }
+        int[] widths = widths(table, page.screen().width());
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < table.size(); i++) {
             StringBuilder line = new StringBuilder(TopCursor.marker(i > 0 && i - 1 == selected));
@@ -125,7 +129,7 @@ final class TopStoreView implements TopView {
                 : text;
     }
 
-    private List<String> cells(Row row) {
+    private List<String> cells(Row row, TableNames names) {
         return List.of(
                 row.id(),
                 row.role(store),
@@ -133,8 +137,8 @@ final class TopStoreView implements TopView {
                 Sizes.text((double) row.writtenBytes()),
                 Sizes.text((double) row.readBytes()),
                 RegionText.peers(row.region()),
-                row.start(),
-                row.end());
+                row.start(names),
+                row.end(names));
     }
 
     /** Returns the column widths. The keys share the rest; a narrow screen omits the end key. */

@@ -15,8 +15,10 @@ import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.tidb.TableRanges;
 import org.pdtoolkit.ctl.timeline.Gap;
 import org.pdtoolkit.ctl.timeline.Timeline;
+import org.pdtoolkit.schedule.heat.HeatRange;
 import org.pdtoolkit.schedule.heat.HeatSample;
 import org.pdtoolkit.schedule.region.KeySpan;
 
@@ -82,6 +84,28 @@ record HeatData(
     HeatData slice(KeySpan part) {
         List<HeatSample> inside = samples.stream().map(sample -> sample.slice(part)).toList();
         return new HeatData(period, part, inside, missing, notes);
+    }
+
+    /** Returns the data without the load of the ranges outside a table, unless that is null. */
+    HeatData only(TableRanges table) {
+        if (table == null) {
+            return this;
+        }
+        List<HeatSample> kept = new ArrayList<>();
+        for (HeatSample sample : samples) {
+            List<HeatRange> ranges = new ArrayList<>(sample.ranges());
+            for (int i = 0; i < ranges.size(); i++) {
+                HeatRange range = ranges.get(i);
+                Bytes end = i + 1 < ranges.size() ? ranges.get(i + 1).start() : keys.end();
+                if (!table.overlaps(new KeySpan(range.start(), end))) {
+                    ranges.set(
+                            i,
+                            new HeatRange(range.start(), range.regions(), 0, 0, range.complete()));
+                }
+            }
+            kept.add(new HeatSample(sample.since(), sample.until(), ranges));
+        }
+        return new HeatData(period, keys, kept, missing, notes);
     }
 
     private static HeatData read(

@@ -6,11 +6,13 @@ import java.util.stream.IntStream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ShellCommands;
+import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.keys.KeyText;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.keys.Memcomparable;
+import org.pdtoolkit.ctl.tidb.TableRanges;
 import org.pdtoolkit.schedule.heat.HeatRange;
 import org.pdtoolkit.schedule.heat.HeatSample;
 import org.pdtoolkit.schedule.region.EncodedKey;
@@ -20,8 +22,9 @@ import org.pdtoolkit.schedule.region.KeySpan;
  * The key range that the flags of {@code hot map} select.
  *
  * @param format the notation of the keys in these flags
+ * @param table {@code null}, or the table whose partitions may have other tables between them
  */
-record HeatKeys(KeySpan span, String format) {
+record HeatKeys(KeySpan span, String format, TableRanges table) {
     static final String PREFIX = "--prefix";
     static final String FROM = "--from";
     static final String TO = "--to";
@@ -50,7 +53,13 @@ record HeatKeys(KeySpan span, String format) {
             List.of(PREFIX, FROM, TO).forEach(flag -> requireRank(flag, call.option(flag)));
             format = "hex";
         }
-        KeySpan prefix = withPrefix(key(call.option(PREFIX), format));
+        if (call.flag(PREFIX) && call.flag(TableOption.FLAG)) {
+            throw CtlException.usage(
+                    "--table cannot be combined with --prefix", "omit one of them");
+        }
+        TableRanges table = TableOption.read(call);
+        KeySpan prefix =
+                table == null ? withPrefix(key(call.option(PREFIX), format)) : table.hull();
         Bytes from = key(call.option(FROM), format);
         Bytes to = key(call.option(TO), format);
         boolean toFirst =
@@ -62,10 +71,13 @@ record HeatKeys(KeySpan span, String format) {
         if (!span.contains(span.start())) {
             throw CtlException.usage(
                     "the key range is empty: --from must be before --to"
-                            + (prefix.start().isEmpty() ? "" : ", and both must overlap --prefix"),
+                            + (prefix.start().isEmpty()
+                                    ? ""
+                                    : ", and both must overlap "
+                                            + (table == null ? PREFIX : TableOption.FLAG)),
                     "for example: pdctl hot map --from t45 --to t47");
         }
-        return new HeatKeys(span, format);
+        return new HeatKeys(span, format, table);
     }
 
     private static void requireRank(String flag, String text) {

@@ -12,9 +12,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.ctl.tidb.TableNames;
 import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
@@ -22,7 +24,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
  *
  * @param by {@code write} or {@code read}
  */
-record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone) {
+record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone, TableNames names) {
     /** The brightness of the legend's entries. */
     static final List<Double> LEGEND_LEVELS = List.of(0.0, 0.25, 0.5, 0.75, 1.0);
 
@@ -34,8 +36,17 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone) {
     private static final long DAY_MILLIS = 86_400_000;
     private static final long MINUTE_MILLIS = 60_000;
 
-    static HeatMap of(HeatData data, String by, int rowsMax, int columnsMax, ZoneId zone) {
-        return new HeatMap(data, by, HeatMatrix.of(data, by, rowsMax, columnsMax), zone);
+    String label(HeatMatrix.Row row) {
+        return names.start(row.keys().start().toHex());
+    }
+
+    /** Returns the width that the labels with a table name need; 0 if there are none. */
+    int namesWidth() {
+        return matrix.rows().stream()
+                .filter(row -> !names.tableOf(row.keys().start()).isEmpty())
+                .mapToInt(row -> SafeText.width(SafeText.oneLine(label(row))) + 1)
+                .max()
+                .orElse(0);
     }
 
     private TimeRange shown() {
@@ -145,7 +156,7 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone) {
             Map<String, Object> item = new LinkedHashMap<>();
             item.put("start_key", hex(row.keys().start()));
             item.put("end_key", hex(row.keys().end()));
-            item.put("label", row.label());
+            item.put("label", label(row));
             item.put("regions", row.regions());
             item.put(
                     "bytes_per_second",

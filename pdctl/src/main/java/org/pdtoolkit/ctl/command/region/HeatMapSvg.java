@@ -14,10 +14,8 @@ final class HeatMapSvg {
     private static final int ROW = 14;
     private static final double CHARACTER = 7.3;
     private static final int LABEL_CHARACTERS = 32;
-    private static final int LEFT = MARGIN + (int) (LABEL_CHARACTERS * CHARACTER);
+    private static final int NAME_CHARACTERS_MAX = 64;
     private static final int PLOT = 840;
-    private static final int WIDTH = LEFT + PLOT + 5 * MARGIN;
-    private static final int LINE_CHARACTERS = (int) ((WIDTH - 2 * MARGIN) / CHARACTER);
     private static final int LEGEND_ENTRY = 130;
     private static final String MISSING = "url(#missing)";
     private static final String HEAD =
@@ -33,6 +31,10 @@ final class HeatMapSvg {
             """;
 
     private final HeatMap map;
+    private final int labelCharacters;
+    private final int left;
+    private final int imageWidth;
+    private final int lineCharacters;
     private final StringBuilder body = new StringBuilder();
 
     /** The top of the next line. */
@@ -40,6 +42,11 @@ final class HeatMapSvg {
 
     private HeatMapSvg(HeatMap map) {
         this.map = map;
+        labelCharacters =
+                Math.max(LABEL_CHARACTERS, Math.min(map.namesWidth(), NAME_CHARACTERS_MAX));
+        left = MARGIN + (int) (labelCharacters * CHARACTER);
+        imageWidth = left + PLOT + 5 * MARGIN;
+        lineCharacters = (int) ((imageWidth - 2 * MARGIN) / CHARACTER);
     }
 
     /** Draws a map that has at least one row. */
@@ -56,19 +63,19 @@ final class HeatMapSvg {
         map.ticks(cell / CHARACTER)
                 .forEach(
                         (column, time) -> {
-                            rect(LEFT + column * cell, 1, ROW, "#000", "");
-                            text(LEFT + column * cell + 4, time);
+                            rect(left + column * cell, 1, ROW, "#000", "");
+                            text(left + column * cell + 4, time);
                         });
         y += 3 * LINE / 2;
         legend();
         y += 3 * LINE / 2;
         map.remarks().forEach(this::paragraph);
-        return HEAD.formatted(WIDTH, y + MARGIN, escape(map.title())) + body + "</svg>\n";
+        return HEAD.formatted(imageWidth, y + MARGIN, escape(map.title())) + body + "</svg>\n";
     }
 
     private void row(HeatMatrix.Row row, int cell) {
-        String label = SafeText.oneLine(row.label());
-        text(MARGIN, SafeText.cell(label, LABEL_CHARACTERS).stripTrailing());
+        String label = SafeText.oneLine(map.label(row));
+        text(MARGIN, SafeText.cell(label, labelCharacters).stripTrailing());
         List<Long> cells = row.cells();
         int from = 0;
         for (int i = 1; i <= cells.size(); i++) {
@@ -83,7 +90,7 @@ final class HeatMapSvg {
                                         ? "no data"
                                         : HeatMap.rate((double) value));
                 rect(
-                        LEFT + from * cell,
+                        left + from * cell,
                         (i - from) * cell,
                         ROW,
                         fill(map.matrix().level(value)),
@@ -97,7 +104,7 @@ final class HeatMapSvg {
     private void legend() {
         List<Double> levels = new ArrayList<>(HeatMap.LEGEND_LEVELS);
         levels.add(Double.NaN);
-        int x = LEFT;
+        int x = left;
         for (double level : levels) {
             rect(x, ROW, ROW, fill(level), "");
             text(
@@ -125,8 +132,8 @@ final class HeatMapSvg {
     private void paragraph(String sentence) {
         String rest = sentence;
         while (!rest.isEmpty()) {
-            int space = rest.lastIndexOf(' ', LINE_CHARACTERS);
-            int end = rest.length() <= LINE_CHARACTERS || space <= 0 ? rest.length() : space;
+            int space = rest.lastIndexOf(' ', lineCharacters);
+            int end = rest.length() <= lineCharacters || space <= 0 ? rest.length() : space;
             text(MARGIN, rest.substring(0, end));
             rest = rest.substring(end).stripLeading();
             y += LINE;

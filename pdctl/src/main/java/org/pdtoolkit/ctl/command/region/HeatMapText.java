@@ -14,8 +14,8 @@ final class HeatMapText {
     /** The lines above and below the rows, without the remarks. */
     static final int AROUND_LINES = 6;
 
-    /** The width of the row labels, including the space after them. */
-    private static final int LABEL_COLUMNS = 17;
+    /** The width of row labels without names, including the space after them. */
+    static final int LABEL_COLUMNS = 17;
 
     private static final int FRAME_COLUMNS = 2;
     private static final int CELL_COLUMNS_MAX = 10;
@@ -23,11 +23,13 @@ final class HeatMapText {
     private final HeatMap map;
     private final HeatKeys selected;
     private final int width;
+    private final int labels;
     private final Colors paint;
     private final ColorScale scale;
     private final StringBuilder text = new StringBuilder();
 
-    private HeatMapText(HeatMap map, HeatKeys selected, int width, Colors paint) {
+    private HeatMapText(HeatMap map, HeatKeys selected, int width, int labels, Colors paint) {
+        this.labels = labels;
         this.selected = selected;
         this.map = map;
         this.width = width;
@@ -36,12 +38,12 @@ final class HeatMapText {
     }
 
     /** Returns the number of time columns that fit a screen. */
-    static int columnsMax(int width) {
-        return Math.max(2, width - LABEL_COLUMNS - FRAME_COLUMNS);
+    static int columnsMax(int width, int labels) {
+        return Math.max(2, width - labels - FRAME_COLUMNS);
     }
 
-    static String draw(HeatMap map, HeatKeys selected, int width, Colors paint) {
-        return new HeatMapText(map, selected, width, paint).draw();
+    static String draw(HeatMap map, HeatKeys selected, int width, int labels, Colors paint) {
+        return new HeatMapText(map, selected, width, labels, paint).draw();
     }
 
     private String draw() {
@@ -55,13 +57,15 @@ final class HeatMapText {
         }
         paragraph(map.subtitle());
         int cell =
-                Math.min(CELL_COLUMNS_MAX, Math.max(1, columnsMax(width) / map.matrix().columns()));
+                Math.min(
+                        CELL_COLUMNS_MAX,
+                        Math.max(1, columnsMax(width, labels) / map.matrix().columns()));
         String edge = paint.as(Colors.Style.FAINT, paint.unicode() ? "│" : "|");
         String previous = "";
         for (HeatMatrix.Row row : map.matrix().rows()) {
-            String label = paint.sanitize(row.label());
+            String label = paint.sanitize(map.label(row));
             double[] levels = row.cells().stream().mapToDouble(map.matrix()::level).toArray();
-            text.append(SafeText.cell(distinct(label, previous), LABEL_COLUMNS)).append(edge);
+            text.append(SafeText.cell(distinct(label, previous), labels)).append(edge);
             text.append(scale.row(levels, cell)).append(edge).append('\n');
             previous = label;
         }
@@ -73,10 +77,10 @@ final class HeatMapText {
     }
 
     /** Shortens a label that would look like the previous one to the part in which they differ. */
-    private static String distinct(String label, String previous) {
+    private String distinct(String label, String previous) {
         int shared = Arrays.mismatch(label.toCharArray(), previous.toCharArray());
-        int visible = LABEL_COLUMNS - 2;
-        if (label.length() < LABEL_COLUMNS || shared < visible) {
+        int visible = labels - 2;
+        if (label.length() < labels || shared < visible) {
             return label;
         }
         return "~" + label.substring(Math.min(shared - 2, label.length() - visible));
@@ -88,7 +92,7 @@ final class HeatMapText {
         map.ticks(cell)
                 .forEach(
                         (column, time) -> {
-                            int at = LABEL_COLUMNS + 1 + column * cell;
+                            int at = labels + 1 + column * cell;
                             if (at >= line.length() && at + 1 + time.length() <= width) {
                                 line.append(" ".repeat(at - line.length())).append(mark + time);
                             }

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.ctl.keys.KeyLabel;
 import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.tidb.TableKeys;
+import org.pdtoolkit.ctl.tidb.TableRanges;
 import org.pdtoolkit.schedule.heat.HeatRange;
 import org.pdtoolkit.schedule.heat.HeatSample;
 import org.pdtoolkit.schedule.heat.Overlay;
@@ -41,9 +42,6 @@ record HeatMatrix(long since, long stepMillis, int columns, List<Row> rows, long
 
     /** A key range and its cells. */
     record Row(KeySpan keys, long regions, List<Long> cells) {
-        String label() {
-            return KeyLabel.ofStart(keys.start().toHex());
-        }
 
         long peak() {
             return cells.stream().mapToLong(Long::longValue).max().orElse(MISSING);
@@ -124,6 +122,18 @@ record HeatMatrix(long since, long stepMillis, int columns, List<Row> rows, long
         return 2 * uncovered <= to - from;
     }
 
+    /** Returns the grid without the rows outside a table, unless that is null. */
+    HeatMatrix only(TableRanges table) {
+        return table == null
+                ? this
+                : new HeatMatrix(
+                        since,
+                        stepMillis,
+                        columns,
+                        rows.stream().filter(row -> table.overlaps(row.keys())).toList(),
+                        peak);
+    }
+
     private static List<Row> rows(
             List<HeatSample> columns,
             ToLongFunction<HeatRange> rate,
@@ -133,13 +143,17 @@ record HeatMatrix(long since, long stepMillis, int columns, List<Row> rows, long
         int count = columns.size();
         RangeMerger merger = new RangeMerger(rowsMax);
         // A column without samples has one placeholder range, which must not lower the estimate.
+        List<HeatRange> newest = columns.stream().map(column -> newestTable(column, end)).toList();
         long sampled = columns.stream().filter(HeatMatrix::hasData).count();
         Overlay.each(
                 columns,
                 (start, regions, ranges) -> {
                     long[] values = new long[2 * count];
                     for (int i = 0; i < count; i++) {
-                        values[i] = rate.applyAsLong(ranges.get(i));
+                        values[i] =
+                                didNotExist(start, ranges.get(i), newest.get(i))
+                                        ? 0
+                                        : rate.applyAsLong(ranges.get(i));
                         values[count + i] = ranges.get(i).complete() ? 0 : RangeMerger.UNKNOWN;
                     }
                     merger.add(start, regions * count / Math.max(1, sampled), values);
@@ -158,6 +172,28 @@ record HeatMatrix(long since, long stepMillis, int columns, List<Row> rows, long
             rows.add(new Row(new KeySpan(range.start(), next), range.regions(), cells));
         }
         return rows;
+    }
+
+    /**
+     * Returns the range from which TiDB splits each new table, if it is a single region, and
+     * otherwise {@code null}.
+     */
+    private static HeatRange newestTable(HeatSample column, Bytes end) {
+        Bytes limit = TableKeys.table(TableKeys.ALLOCATED_ID_MAX).start();
+        HeatRange last =
+                column.ranges().stream()
+                        .filter(range -> range.start().compareTo(limit) <= 0)
+                        .reduce((first, second) -> second)
+                        .orElse(null);
+        return last != null && last.regions() == 1 && (end.isEmpty() || end.compareTo(limit) > 0)
+                ? last
+                : null;
+    }
+
+    /** Returns whether a row is in a table that was split off this range later. */
+    private static boolean didNotExist(Bytes row, HeatRange range, HeatRange newest) {
+        long table = TableKeys.idOf(range.start());
+        return range.equals(newest) && table != TableKeys.NO_TABLE && TableKeys.idOf(row) > table;
     }
 
     private static boolean hasData(HeatSample column) {

@@ -1,10 +1,20 @@
 package org.pdtoolkit.ctl.command.region;
 
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.HotspotTables;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.TableOption;
+import org.pdtoolkit.ctl.cli.TabularResponse;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.tidb.TableRanges;
 
 /** {@code hot}: shows current and past hotspots. */
 public final class HotCommand {
@@ -42,17 +52,51 @@ public final class HotCommand {
     }
 
     private static CommandNode regions(String name, String summary) {
-        return CommandNode.command(
-                        name,
-                        summary,
-                        call ->
-                                ApiCommands.show(
-                                        call,
-                                        GET,
-                                        filteredPath(
-                                                call, "regions/" + name, "store_id", "store id"),
-                                        HotspotTables::hotRegions))
+        return TableOption.addTo(
+                        CommandNode.command(name, summary, call -> showRegions(call, name)))
                 .varargs("STORE...", "only these stores");
+    }
+
+    private static void showRegions(Invocation call, String name) {
+        String path = filteredPath(call, "regions/" + name, "store_id", "store id");
+        TableRanges table = TableOption.read(call);
+        String body = call.client().get(GET, path).body() + "\n";
+        if (table != null) {
+            Set<String> ids = new HashSet<>();
+            table.scan(call.client(), region -> ids.add(Long.toUnsignedString(region.id())));
+            body = Json.pretty(only(Json.parse(body), ids));
+        }
+        call.show(new TabularResponse(body, page -> HotspotTables.hotRegions(page, call.names())));
+    }
+
+    /** Removes the other regions from a response, and the totals that include them. */
+    private static Object only(Object page, Set<String> regions) {
+        Map<String, Object> roles = new LinkedHashMap<>();
+        for (String role : List.of("as_peer", "as_leader")) {
+            Map<String, Object> kept = new LinkedHashMap<>();
+            if (Json.field(page, role) instanceof Map<?, ?> stores) {
+                stores.forEach(
+                        (store, load) -> {
+                            List<?> peers =
+                                    Json.list(load, "statistics").stream()
+                                            .filter(
+                                                    peer ->
+                                                            regions.contains(
+                                                                    Json.text(peer, "region_id")))
+                                            .toList();
+                            kept.put(
+                                    store.toString(),
+                                    new TreeMap<>(
+                                            Map.of(
+                                                    "regions_count",
+                                                    peers.size(),
+                                                    "statistics",
+                                                    peers)));
+                        });
+            }
+            roles.put(role, kept);
+        }
+        return roles;
     }
 
     private static String buckets(Invocation call) {

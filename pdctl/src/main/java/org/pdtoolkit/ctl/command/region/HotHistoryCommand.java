@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.MemberClient;
+import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.cli.Values;
@@ -25,14 +26,17 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.ctl.keys.KeyLabel;
 import org.pdtoolkit.ctl.model.MemberRead;
+import org.pdtoolkit.ctl.model.RegionRuns;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.ctl.text.TimeParser;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.ctl.tidb.TableNames;
+import org.pdtoolkit.ctl.tidb.TableRanges;
 import org.pdtoolkit.ctl.timeline.Timeline;
+import org.pdtoolkit.schedule.region.KeySpan;
 
 /** {@code hot history}: merges the hot regions that each member recorded as the leader. */
 final class HotHistoryCommand {
@@ -63,7 +67,7 @@ final class HotHistoryCommand {
                                 "START", "a TIME, or milliseconds since 1970", TimeOptions.EXAMPLES)
                         .optional("END", "like START; default: now", List.of("now", "10m", "1h"))
                         .varargs("[KEY VALUE]...", "filters");
-        return TimeOptions.addTo(node, "start of the period, instead of START")
+        return TimeOptions.addTo(TableOption.addTo(node), "start of the period, instead of START")
                 .about(
                         "KEY is hot_region_type (read or write), region_id, store_id, peer_id (ids"
                                 + " may be comma-separated), is_leader or is_learner.",
@@ -89,6 +93,7 @@ final class HotHistoryCommand {
         query.put("with_coverage", true);
         Request request =
                 new Request("get the hot region history", "GET", PATH, Json.compact(query)).local();
+        TableRanges table = TableOption.read(call);
         List<String> notes = new ArrayList<>();
         Set<Object> distinct = new LinkedHashSet<>();
         for (MemberRead<Object> read : read(call, request, period, notes)) {
@@ -97,13 +102,23 @@ final class HotHistoryCommand {
         List<Object> rows = new ArrayList<>(distinct);
         // A debug bundle returns all its rows.
         rows.removeIf(row -> !matches(row, query, period));
+        if (table != null) {
+            rows.removeIf(
+                    row ->
+                            !table.overlaps(
+                                    new KeySpan(
+                                            RegionRuns.key(row, "start_key"),
+                                            RegionRuns.key(row, "end_key"))));
+        }
         rows.sort(
                 Comparator.comparingLong((Object row) -> -JsonNumbers.unsigned(row, "update_time"))
                         .thenComparingLong(row -> JsonNumbers.unsigned(row, "region_id")));
         Map<String, Object> found = new TreeMap<>();
         found.put(ROWS, rows.isEmpty() ? null : rows);
         TimeParser parser = TimeOptions.parser(call);
-        call.show(new TabularResponse(Json.compact(found) + "\n", tree -> table(rows, parser)));
+        call.show(
+                new TabularResponse(
+                        Json.compact(found) + "\n", tree -> table(rows, parser, call.names())));
         notes.forEach(call::note);
         if (rows.isEmpty() && call.session().console().tty().out()) {
             call.note(
@@ -239,7 +254,7 @@ final class HotHistoryCommand {
         return Json.parse(client.call(request).body());
     }
 
-    private static Table table(List<Object> peers, TimeParser parser) {
+    private static Table table(List<Object> peers, TimeParser parser, TableNames names) {
         Map<List<String>, List<Object>> samples = new LinkedHashMap<>();
         ZoneId offset = parser.zone().getRules().getOffset(parser.now());
         for (Object peer : peers) {
@@ -255,7 +270,7 @@ final class HotHistoryCommand {
         samples.forEach(
                 (sample, group) -> {
                     List<String> row = new ArrayList<>(sample);
-                    row.addAll(cells(group));
+                    row.addAll(cells(group, names));
                     rows.add(row);
                 });
         String time = "TIME (" + Times.zone(parser.now(), offset) + ")";
@@ -263,7 +278,7 @@ final class HotHistoryCommand {
     }
 
     /** Returns the stores of a region's hot peers, the highest rate, and the start key. */
-    private static List<String> cells(List<Object> peers) {
+    private static List<String> cells(List<Object> peers, TableNames names) {
         double bytes =
                 peers.stream()
                         .mapToDouble(peer -> JsonNumbers.decimal(peer, "flow_bytes", 0))
@@ -276,7 +291,6 @@ final class HotHistoryCommand {
                         .sorted()
                         .map(Long::toUnsignedString)
                         .collect(Collectors.joining(","));
-        return List.of(
-                stores, Sizes.text(bytes), KeyLabel.of(Json.text(peers.get(0), "start_key")));
+        return List.of(stores, Sizes.text(bytes), names.key(Json.text(peers.get(0), "start_key")));
     }
 }

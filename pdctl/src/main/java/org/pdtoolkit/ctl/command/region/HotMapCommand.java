@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.Connection;
@@ -46,7 +47,8 @@ final class HotMapCommand {
         CommandNode map =
                 CommandNode.command(
                         "map", "Draws the load by key range and time.", HotMapCommand::run);
-        return TimeOptions.addTo(map, "start of the period; default: 1h before its end")
+        return TimeOptions.addTo(
+                        TableOption.addTo(map), "start of the period; default: 1h before its end")
                 .option(BY, "WHAT", "write (default) or read", SUBJECTS)
                 .option(HeatKeys.PREFIX, "KEY", "only this table, index, keyspace or key prefix")
                 .option(HeatKeys.FROM, "KEY", "only keys from this one on")
@@ -63,14 +65,15 @@ final class HotMapCommand {
                         List.of("20", "40", "128"))
                 .option(SVG, "FILE", "also save the map as an SVG image")
                 .about(
-                        "A row is a key range, named by its first key: t45 is table 45, t45_r7"
+                        "A row is a key range, named by its first key. Without table names,"
+                                + " t45 is table 45, t45_r7"
                                 + " its row 7, t45_i2 its index 2, x3/ keyspace 3. A cell is the"
                                 + " peak rate of its busiest region, or '?' without data. On"
                                 + " pd-server, only hot regions appear.",
                         TimeParser.HELP)
                 .example(
                         "pdctl hot map --since 6h --svg map.svg",
-                        "pdctl hot map --by read --prefix t45 --since 03:00 --until 04:00");
+                        "pdctl hot map --by read --table shop.orders --since 03:00 --until 04:00");
     }
 
     private static void run(Invocation call) {
@@ -165,9 +168,15 @@ final class HotMapCommand {
         HeatMap forFile() {
             if (forFile == null) {
                 HeatData data = dataForColumns.apply(FILE_COLUMNS);
-                forFile = HeatMap.of(data, by, rows == 0 ? FILE_ROWS : rows, FILE_COLUMNS, zone);
+                forFile = map(data, FILE_ROWS, FILE_COLUMNS);
             }
             return forFile;
+        }
+
+        private HeatMap map(HeatData all, int fitting, int columns) {
+            HeatData data = all.only(keys.table());
+            HeatMatrix matrix = HeatMatrix.of(data, by, rows == 0 ? fitting : rows, columns);
+            return new HeatMap(data, by, matrix.only(keys.table()), zone, call.names());
         }
 
         @Override
@@ -196,10 +205,17 @@ final class HotMapCommand {
         @Override
         public String render(Screen screen, Colors paint) {
             int fitting = Math.max(SCREEN_ROWS_MIN, screen.rows() - HeatMapText.AROUND_LINES);
-            int columns = HeatMapText.columnsMax(screen.width());
+            int columns = HeatMapText.columnsMax(screen.width(), HeatMapText.LABEL_COLUMNS);
             HeatData data = dataForColumns.apply(columns);
-            HeatMap map = HeatMap.of(data, by, rows == 0 ? fitting : rows, columns, zone);
-            return HeatMapText.draw(map, keys, screen.width(), paint);
+            HeatMap map = map(data, fitting, columns);
+            int labels =
+                    Math.max(
+                            HeatMapText.LABEL_COLUMNS,
+                            Math.min(map.namesWidth(), screen.width() / 2));
+            if (labels > HeatMapText.LABEL_COLUMNS) {
+                map = map(data, fitting, HeatMapText.columnsMax(screen.width(), labels));
+            }
+            return HeatMapText.draw(map, keys, screen.width(), labels, paint);
         }
     }
 }

@@ -3,13 +3,15 @@ package org.pdtoolkit.ctl.command.region;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.keys.KeyText;
 import org.pdtoolkit.ctl.keys.Keys;
+import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.View;
 
-/** {@code key KEY}: converts a key between formats locally. */
+/** {@code key KEY}: converts a key between formats, and names its table on a terminal. */
 public final class KeyCommand {
     private KeyCommand() {}
 
@@ -27,7 +29,8 @@ public final class KeyCommand {
                 .about(
                         "In table notation, t45 is table 45, t45_r7 is its row 7, and"
                                 + " t45_i2('a',5) is an entry of its index 2. The prefix x3/"
-                                + " selects keyspace 3.")
+                                + " selects keyspace 3. On a terminal or with --names, pdctl also"
+                                + " asks TiDB for the names of the table and the index.")
                 .example("pdctl key t45_r7", "pdctl key 7480000000000000FF2D00000000000000F8");
     }
 
@@ -36,16 +39,19 @@ public final class KeyCommand {
         String format = call.option("--format");
         boolean hex = text.length() % 2 == 0 && text.matches("(0x)?[0-9a-fA-F]+");
         byte[] key = Keys.parse(text, format == null && !hex ? "table" : format);
-        call.show(new Forms(key));
+        call.show(new Forms(key, call.names().nameOf(Bytes.wrap(key))));
     }
 
-    private record Forms(byte[] key) implements View {
+    private record Forms(byte[] key, String sqlName) implements View {
         @Override
         public Map<String, Object> tree() {
             Map<String, Object> forms = new LinkedHashMap<>();
             forms.put("hex", HexFormat.of().withUpperCase().formatHex(key));
             forms.put("encode", Keys.escape(key));
             forms.put("table", KeyText.of(key));
+            if (!sqlName.isEmpty()) {
+                forms.put("name", sqlName);
+            }
             return forms;
         }
 
@@ -57,7 +63,10 @@ public final class KeyCommand {
                                     text.append(name)
                                             .append(": ")
                                             .append(" ".repeat("encode".length() - name.length()))
-                                            .append(form)
+                                            .append(
+                                                    name.equals("name")
+                                                            ? SafeText.oneLine(sqlName)
+                                                            : form)
                                             .append('\n'));
             return text.toString();
         }

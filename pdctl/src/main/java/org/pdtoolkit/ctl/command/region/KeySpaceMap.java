@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.util.Arrays;
 import java.util.List;
-import org.pdtoolkit.ctl.keys.KeyLabel;
 import org.pdtoolkit.ctl.model.RegionSummary;
 import org.pdtoolkit.ctl.render.ColorScale;
 import org.pdtoolkit.ctl.render.Colors;
@@ -10,13 +9,14 @@ import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.text.Sizes;
+import org.pdtoolkit.ctl.tidb.TableNames;
 
 /**
  * Draws the regions in key order as a grid of cells. A brighter cell has larger or hotter regions.
  *
  * @param by {@code size} or {@code heat}
  */
-record KeySpaceMap(List<RegionSummary> regions, String by) implements TableView {
+record KeySpaceMap(List<RegionSummary> regions, String by, TableNames names) implements TableView {
     static final int LABEL_COLUMNS = 14;
 
     private static final int AROUND_LINES = 4;
@@ -57,7 +57,8 @@ record KeySpaceMap(List<RegionSummary> regions, String by) implements TableView 
             for (int i = from; i < until; i++) {
                 levels[i - from] = level(amounts[i], most);
             }
-            text.append(label(slices.get(from).get(0), paint)).append(ramp.row(levels, width));
+            text.append(label(slices.get(from).get(0), names, paint))
+                    .append(ramp.row(levels, width));
             text.append('\n');
         }
         String legend = "0 " + ramp.scale() + " " + Sizes.text(most) + "  " + what;
@@ -83,8 +84,13 @@ record KeySpaceMap(List<RegionSummary> regions, String by) implements TableView 
         return byHeat() ? Math.sqrt(share) : share;
     }
 
-    static String label(RegionSummary region, Colors paint) {
-        String key = KeyLabel.ofStart(region.startKey());
+    /** Returns the start key. A name leaves no room for the row or index. */
+    static String label(RegionSummary region, TableNames names, Colors paint) {
+        String table = names.isOn() ? names.tableOf(HeatData.key(region.startKey())) : "";
+        String key = table.isEmpty() ? names.start(region.startKey()) : table;
+        if (!table.isEmpty() && SafeText.width(key) >= LABEL_COLUMNS) {
+            key = key.substring(key.indexOf('.'));
+        }
         return SafeText.cell(paint.sanitize(key), LABEL_COLUMNS);
     }
 }

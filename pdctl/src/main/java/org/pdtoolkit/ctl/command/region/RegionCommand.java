@@ -7,6 +7,7 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
@@ -19,6 +20,7 @@ public final class RegionCommand {
     static final String REGIONS = "/pd/api/v1/regions";
     private static final String EXAMPLE = "pdctl region 2";
     private static final int SCAN = 1_024;
+    private static final int TOP_DEFAULT = 16;
     private static final List<String> CHECKS =
             List.of(
                     "miss-peer",
@@ -40,15 +42,15 @@ public final class RegionCommand {
 
     public static CommandNode node() {
         CommandNode node =
-                withNoForward(
+                listing(
                                 CommandNode.command(
                                         "region", "Shows one region, or all.", RegionCommand::show))
                         .optional("ID", "the region id; default: all regions", List.of())
-                        .example(EXAMPLE, "pdctl region -o table")
+                        .example(EXAMPLE, "pdctl region --table shop.orders")
                         .with(key())
                         .with(keys())
                         .with(
-                                withNoForward(
+                                listing(
                                                 CommandNode.command(
                                                         "scan",
                                                         "Lists all regions, page by page.",
@@ -94,6 +96,10 @@ public final class RegionCommand {
                 "--no-forward", "let a follower respond instead of forwarding to the leader");
     }
 
+    private static CommandNode listing(CommandNode node) {
+        return TableOption.addTo(withNoForward(node));
+    }
+
     static Response get(Invocation call, String path) {
         return call.flag("--no-forward")
                 ? call.client().getLocal("get the regions", path)
@@ -101,7 +107,12 @@ public final class RegionCommand {
     }
 
     static void regions(Invocation call, String path) {
-        call.show(RegionView.of(get(call, path).body()));
+        RegionsOfTable table = RegionsOfTable.read(call);
+        if (table == null) {
+            call.show(RegionView.of(get(call, path).body(), call.names()));
+        } else {
+            table.showPartOf(path);
+        }
     }
 
     private static void plain(Invocation call, String path) {
@@ -114,7 +125,14 @@ public final class RegionCommand {
 
     private static void show(Invocation call) {
         List<String> arguments = call.arguments();
-        regions(call, arguments.isEmpty() ? REGIONS : REGION + "id/" + id(arguments.get(0)));
+        if (!call.flag(TableOption.FLAG)) {
+            regions(call, arguments.isEmpty() ? REGIONS : REGION + "id/" + id(arguments.get(0)));
+        } else if (arguments.isEmpty()) {
+            RegionsOfTable.read(call).showAll();
+        } else {
+            throw CtlException.usage(
+                    "--table cannot be combined with a region id", "omit one of them");
+        }
     }
 
     private static CommandNode format(CommandNode node) {
@@ -187,6 +205,10 @@ public final class RegionCommand {
      * Prints each page of regions as it arrives, so that output starts at once on a large cluster.
      */
     private static void scan(Invocation call) {
+        if (call.flag(TableOption.FLAG)) {
+            RegionsOfTable.read(call).showPages();
+            return;
+        }
         String from = "";
         do {
             byte[] key = Keys.parse(from, "hex");
@@ -196,13 +218,13 @@ public final class RegionCommand {
             if (regions.isEmpty()) {
                 return;
             }
-            call.show(RegionView.of(body));
+            call.show(RegionView.of(body, call.names()));
             from = Json.text(regions.get(regions.size() - 1), "end_key");
         } while (!from.isEmpty());
     }
 
     private static CommandNode check() {
-        return withNoForward(
+        return listing(
                         CommandNode.command(
                                 "check",
                                 "Lists the regions that fail a given check.",
@@ -220,13 +242,20 @@ public final class RegionCommand {
                     "for example: pdctl region check miss-peer");
         }
         String path = REGIONS + "/check/" + problem;
-        if (HISTOGRAMS.contains(problem)) {
+        if (call.flag(TableOption.FLAG)) {
+            if (HISTOGRAMS.contains(problem)) {
+                throw CtlException.usage(
+                        "--table cannot be combined with " + problem,
+                        "'pdctl region topsize --table DB.TABLE' lists the sizes");
+            }
+            regions(call, path);
+        } else if (HISTOGRAMS.contains(problem)) {
             String usual = problem.equals("hist-size") ? "10" : "10000";
             List<String> words = call.arguments();
             plain(call, path + "?bound=" + (words.size() > 1 ? limit(words.get(1)) : usual));
         } else {
             String body = get(call, path).body();
-            call.show(RegionView.of(body));
+            call.show(RegionView.of(body, call.names()));
             if (call.client().connection().isOffline()) {
                 noteIfCut(call, Json.parse(body));
             }
@@ -251,7 +280,7 @@ public final class RegionCommand {
     }
 
     private static CommandNode store() {
-        return withNoForward(
+        return listing(
                         CommandNode.command(
                                 "store",
                                 "Lists the regions with a peer on a store.",
@@ -274,27 +303,28 @@ public final class RegionCommand {
 
     private static void top(CommandNode parent, String name, String summary, String route) {
         parent.with(
-                withNoForward(
+                listing(
                                 CommandNode.command(
                                         name,
                                         summary,
-                                        call ->
-                                                regions(
-                                                        call,
-                                                        limited(
-                                                                REGIONS + "/" + route,
-                                                                call.arguments()))))
+                                        call -> showTop(call, route, call.arguments())))
                         .optional("LIMIT", "number of regions, default 16", List.of())
                         .example("pdctl region " + name + " 10"));
     }
 
-    private static String limited(String path, List<String> words) {
-        return words.isEmpty() ? path : path + "?limit=" + limit(words.get(0));
+    private static void showTop(Invocation call, String route, List<String> words) {
+        String limit = words.isEmpty() ? null : limit(words.get(0));
+        if (call.flag(TableOption.FLAG)) {
+            RegionsOfTable.read(call)
+                    .showTop(route, limit == null ? TOP_DEFAULT : Long.parseLong(limit));
+        } else {
+            regions(call, REGIONS + "/" + route + (limit == null ? "" : "?limit=" + limit));
+        }
     }
 
     private static void flowTop(CommandNode parent, String name, String summary, String route) {
         parent.with(
-                withNoForward(
+                listing(
                                 CommandNode.command(
                                         name,
                                         summary,
@@ -309,9 +339,7 @@ public final class RegionCommand {
                                                             : "flow";
                                             List<String> rest =
                                                     named ? words.subList(1, words.size()) : words;
-                                            regions(
-                                                    call,
-                                                    limited(REGIONS + "/" + route + by, rest));
+                                            showTop(call, route + by, rest);
                                         }))
                         .optional("BY", "byte (default) or query", FLOWS)
                         .optional("LIMIT", "number of regions, default 16", List.of())

@@ -7,13 +7,15 @@ import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.keys.KeyLabel;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.text.TimeParser;
 import org.pdtoolkit.ctl.text.TimeRange;
+import org.pdtoolkit.ctl.tidb.TableNames;
+import org.pdtoolkit.ctl.timeline.EventFilter;
 import org.pdtoolkit.ctl.timeline.Gap;
 import org.pdtoolkit.ctl.timeline.RegionHistory;
 import org.pdtoolkit.ctl.timeline.Timeline;
@@ -47,13 +49,13 @@ final class RegionHistoryCommand {
                                 "Shows what happened to a region, across splits and merges.",
                                 RegionHistoryCommand::byId)
                         .optional("ID", "the region id; the region may no longer exist", List.of());
-        return withPeriod(byId)
+        return withPeriod(TableOption.addTo(byId))
                 .about(
                         "Lists the operators, splits, merges and quorum changes of the region, of"
                                 + " the regions that held its keys before, and of those that hold"
                                 + " them now. The output is that of 'pdctl events --since'.",
                         TimeParser.HELP)
-                .example(EXAMPLE, EXAMPLE + " --since 6h")
+                .example(EXAMPLE, "pdctl region history --table shop.orders --since 6h")
                 .with(withPeriod(byKey).example(BY_KEY));
     }
 
@@ -79,14 +81,23 @@ final class RegionHistoryCommand {
     }
 
     private static void byId(Invocation call) {
-        if (call.arguments().isEmpty()) {
+        if (call.arguments().isEmpty() != call.flag(TableOption.FLAG)) {
             throw CtlException.usage(
-                    "'region history' needs ID, or 'key' and a key",
+                    "'region history' needs ID, or 'key' and a key, or --table",
                     "for example: " + EXAMPLE + ", or " + BY_KEY);
         }
-        String id = Ids.decimal(call.argument(0), "region id", EXAMPLE + ", or " + BY_KEY);
         TimeRange period = TimeOptions.range(call, PERIOD_DEFAULT);
         TimelinePrinter printer = new TimelinePrinter(call);
+        if (call.flag(TableOption.FLAG)) {
+            EventFilter filter =
+                    EventFilter.of(asked(call, period)).withTable(TableOption.read(call));
+            printer.print(
+                    Timeline.open(call.client().connection())
+                            .read(filter, TimelinePrinter.limit(call)),
+                    period);
+            return;
+        }
+        String id = Ids.decimal(call.argument(0), "region id", EXAMPLE + ", or " + BY_KEY);
         RegionHistory history =
                 RegionHistory.ofRegion(
                         call.client().connection(),
@@ -110,10 +121,10 @@ final class RegionHistoryCommand {
                             : "its events may be in a missing period");
         }
         printer.print(result, period);
-        call.note(summary(id, history));
+        call.note(summary(id, history, call.names()));
     }
 
-    private static String summary(String id, RegionHistory history) {
+    private static String summary(String id, RegionHistory history, TableNames names) {
         TimelineEvent.KeyRange keys = history.keys();
         if (keys == null) {
             return history.presence() == RegionHistory.Presence.GONE
@@ -122,9 +133,9 @@ final class RegionHistoryCommand {
         }
         String range =
                 "the keys from "
-                        + (keys.start().isEmpty() ? "the start" : KeyLabel.of(keys.start()))
+                        + (keys.start().isEmpty() ? "the start" : names.key(keys.start()))
                         + " to "
-                        + (keys.end().isEmpty() ? "the end" : KeyLabel.of(keys.end()));
+                        + (keys.end().isEmpty() ? "the end" : names.key(keys.end()));
         return "region "
                 + id
                 + switch (history.presence()) {

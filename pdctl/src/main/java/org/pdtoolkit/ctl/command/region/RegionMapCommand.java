@@ -1,10 +1,15 @@
 package org.pdtoolkit.ctl.command.region;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.model.RegionSummary;
+import org.pdtoolkit.ctl.tidb.TableRanges;
 
 /** {@code region map}: draws a heat map of the key space. */
 final class RegionMapCommand {
@@ -14,8 +19,9 @@ final class RegionMapCommand {
     private RegionMapCommand() {}
 
     static CommandNode node() {
-        return CommandNode.command(
-                        "map", "Draws a heat map of the key space.", RegionMapCommand::run)
+        return TableOption.addTo(
+                        CommandNode.command(
+                                "map", "Draws a heat map of the key space.", RegionMapCommand::run))
                 .option(BY, "WHAT", "store (default), size or heat", SUBJECTS)
                 .about(
                         "By store: each row is a store and each column a slice of the"
@@ -32,7 +38,17 @@ final class RegionMapCommand {
                     "'" + by + "' is not a valid value for --by; expected store, size or heat",
                     "for example: pdctl region map --by heat");
         }
-        List<RegionSummary> regions = RegionSummary.readAll(call.client());
-        call.show(by.equals("store") ? new StoreMap(regions) : new KeySpaceMap(regions, by));
+        TableRanges table = TableOption.read(call);
+        List<RegionSummary> regions =
+                table == null ? RegionSummary.readAll(call.client()) : new ArrayList<>();
+        if (table != null) {
+            Map<List<Long>, List<Long>> combinations = new HashMap<>();
+            table.scan(
+                    call.client(), region -> regions.add(RegionSummary.of(region, combinations)));
+        }
+        call.show(
+                by.equals("store")
+                        ? new StoreMap(regions, call.names())
+                        : new KeySpaceMap(regions, by, call.names()));
     }
 }

@@ -11,11 +11,12 @@ import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.TableView;
+import org.pdtoolkit.ctl.tidb.TableNames;
 
 /**
  * Draws one row per store, showing the store's share of the leaders in each slice of the key space.
  */
-record StoreMap(List<RegionSummary> regions) implements TableView {
+record StoreMap(List<RegionSummary> regions, TableNames names) implements TableView {
     private static final int AROUND_LINES = 5;
     private static final int LINES_MAX = 3;
     private static final int COUNT_COLUMNS = 9;
@@ -92,11 +93,11 @@ record StoreMap(List<RegionSummary> regions) implements TableView {
      * Returns the labels of the horizontal axis: the start keys of the displayed key ranges, as
      * many as fit the width.
      */
-    private static String keys(List<List<RegionSummary>> slices, int width, Colors paint) {
+    private String keys(List<List<RegionSummary>> slices, int width, Colors paint) {
         StringBuilder line = new StringBuilder(" ".repeat(KeySpaceMap.LABEL_COLUMNS));
         int every = Math.max(1, (KeySpaceMap.LABEL_COLUMNS + width) / width);
         for (int i = 0; i + every / 2 < slices.size(); i += every) {
-            String key = KeySpaceMap.label(slices.get(i).get(0), paint);
+            String key = KeySpaceMap.label(slices.get(i).get(0), names, paint);
             int room = Math.min(every, slices.size() - i) * width;
             line.append(SafeText.cell("|" + key.strip(), room));
         }

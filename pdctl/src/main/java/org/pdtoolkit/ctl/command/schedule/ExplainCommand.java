@@ -8,9 +8,11 @@ import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.ExplanationView;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.RegionText;
 import org.pdtoolkit.ctl.model.Explanation;
 import org.pdtoolkit.ctl.model.SchedulingPause;
 import org.pdtoolkit.ctl.model.TemporarySettings;
+import org.pdtoolkit.schedule.region.KeySpan;
 
 /** {@code explain}: shows the reasons for PD's scheduling decisions. */
 public final class ExplainCommand {
@@ -49,6 +51,16 @@ public final class ExplainCommand {
                 ExplanationView.of(
                         ApiCommands.getPdNodeOnly(
                                 call, "explanations", Explanation.PATH + what + "/" + id)));
+        KeySpan keys = what.equals("region") ? call.names().keysOfRegion(id) : null;
+        if (keys != null) {
+            call.note(
+                    "region "
+                            + id
+                            + " has the keys from "
+                            + RegionText.start(keys, call.names())
+                            + " to "
+                            + RegionText.end(keys, call.names()));
+        }
         noteTemporary(call);
     }
 

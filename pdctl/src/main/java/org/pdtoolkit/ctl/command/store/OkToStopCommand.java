@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -63,6 +64,12 @@ final class OkToStopCommand {
                             + "; check the running cluster before you stop a store");
         }
         if (!verdict.safe()) {
+            String tables =
+                    Cancellation.orElse(
+                            () -> call.names().tablesIn(() -> outages.endangered(verdict)), "");
+            if (!tables.isEmpty()) {
+                call.note("affected tables: " + tables);
+            }
             throw refusal(verdict);
         }
         if (!Json.text(Json.parse(mode), "replication-mode").equals("majority")) {

@@ -24,6 +24,7 @@ import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Keyboard;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
+import org.pdtoolkit.ctl.tidb.TableNames;
 
 /** Tests the keys and views of {@code top} without a terminal, at 80x24 and without colour. */
 @Timeout(300)
@@ -87,7 +88,13 @@ class TopNavigationTest {
     private String screen() {
         controls.view().refresh(controls.paused());
         Screen size = new Screen(80, 23);
-        TopPage page = new TopPage(Settings.of(connection), overview.sample(), size, Colors.NONE);
+        TopPage page =
+                new TopPage(
+                        Settings.of(connection),
+                        overview.sample(),
+                        size,
+                        Colors.NONE,
+                        TableNames.NONE);
         String text = page.live(controls, false, true);
         assertEquals(23, text.lines().count(), text);
         assertTrue(text.lines().allMatch(line -> SafeText.width(line) <= 80), text);

@@ -1,0 +1,263 @@
+package org.pdtoolkit.ctl.tidb;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.keys.KeyLabel;
+import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.RegionRun;
+
+/**
+ * Puts the names of tables, indexes and partitions into keys and messages. What has no name keeps
+ * its id. TiDB is contacted only when a table is shown.
+ *
+ * <p>Thread-safe.
+ */
+public final class TableNames {
+    /** Shows ids, and contacts nothing. */
+    public static final TableNames NONE = new TableNames(null, null);
+
+    private static final int TABLES_LISTED_MAX = 50;
+
+    /** The bits of an index id. The others mark the temporary index of an ADD INDEX job. */
+    private static final long INDEX_ID_BITS = 0xffff_ffff_ffffL;
+
+    private static final Pattern KEY =
+            Pattern.compile("t\\d+(?:_([ri])(-?\\d{1,19})?(\\(.*\\))?)?", Pattern.DOTALL);
+    private static final Pattern TABLE = Pattern.compile("\\btable (\\d{1,18})\\b");
+    private static final Pattern REGION = Pattern.compile("\\bregion (\\d{1,18})\\b");
+    private static final Pattern HEX_KEY =
+            Pattern.compile("\\b7480\\p{XDigit}{12}[Ff]{2}(?:\\p{XDigit}{2}){9,}+\\b");
+
+    private final Tidb tidb;
+    private final NameCache cache;
+
+    private TableNames(Tidb tidb, NameCache cache) {
+        this.tidb = tidb;
+        this.cache = cache;
+    }
+
+    /**
+     * Returns names that are looked up as they are needed.
+     *
+     * @param quick whether to give up on TiDB after a second, instead of the request timeout
+     * @param notes takes at most one note, which says why names are missing
+     */
+    public static TableNames of(Tidb tidb, boolean quick, Consumer<String> notes) {
+        return new TableNames(
+                tidb, new NameCache(tidb, quick, Runnable::run, notes, System::nanoTime));
+    }
+
+    /** Returns names for a screen that is redrawn: a name appears once its lookup has finished. */
+    public TableNames inBackground(Consumer<String> notes) {
+        return isOn()
+                ? new TableNames(
+                        tidb,
+                        new NameCache(tidb, false, NameCache.background(), notes, System::nanoTime))
+                : this;
+    }
+
+    public boolean isOn() {
+        return cache != null;
+    }
+
+    /** Like {@link KeyLabel#of}, with names: {@code shop.orders row 7}. */
+    public String key(String hex) {
+        String label = KeyLabel.of(hex);
+        if (!isOn() || label.equals(hex) && !hex.matches("(?:\\p{XDigit}{2})*+")) {
+            return label;
+        }
+        return Objects.requireNonNullElse(named(bytes(hex), label), label);
+    }
+
+    /** Like {@link #key}, but also names the start of the key space. */
+    public String start(String hex) {
+        return hex.isEmpty() ? KeyLabel.ofStart(hex) : key(hex);
+    }
+
+    /** Returns the label of a key if it has a name, and otherwise an empty string. */
+    public String nameOf(Bytes key) {
+        return isOn() ? Objects.requireNonNullElse(named(key, KeyLabel.of(key.toHex())), "") : "";
+    }
+
+    private String named(Bytes key, String label) {
+        long id = TableKeys.idOf(key);
+        if (id == TableKeys.NO_TABLE) {
+            return MetaKeys.label(key);
+        }
+        TableInfo table = cache.table(id);
+        Matcher parts = KEY.matcher(label);
+        if (table == null || !parts.matches()) {
+            return table == null ? null : table.label(id) + " " + label;
+        }
+        String values = Objects.requireNonNullElse(parts.group(3), "");
+        String number = parts.group(2);
+        if (parts.group(1) == null) {
+            return table.label(id);
+        }
+        if (parts.group(1).equals("r")) {
+            return table.label(id)
+                    + (number == null && values.isEmpty()
+                            ? " rows"
+                            : " row " + Objects.requireNonNullElse(number, values));
+        }
+        return table.label(id)
+                + " "
+                + (number == null ? "indexes" : index(table, Long.parseLong(number)))
+                + values;
+    }
+
+    private static String index(TableInfo table, long id) {
+        for (TableInfo.Index index : table.indexes()) {
+            if (index.id() == (id & INDEX_ID_BITS)) {
+                return SqlName.quote(index.name()) + (index.id() == id ? "" : " (being built)");
+            }
+        }
+        return "index " + id;
+    }
+
+    /** Returns the name of the table or partition of a key, or an empty string. */
+    public String tableOf(Bytes key) {
+        long id = isOn() ? TableKeys.idOf(key) : TableKeys.NO_TABLE;
+        TableInfo table = id == TableKeys.NO_TABLE ? null : cache.table(id);
+        return table == null ? "" : table.label(id);
+    }
+
+    /** Returns the keys of a region, or {@code null} if names are off or it is unknown. */
+    public KeySpan keysOfRegion(String id) {
+        return isOn() && id.matches("\\d{1,18}") ? cache.region(Long.parseLong(id)) : null;
+    }
+
+    /** Returns the label of a region's start key, or an empty string as {@link #keysOfRegion}. */
+    public String startOfRegion(String id) {
+        KeySpan keys = keysOfRegion(id);
+        return keys == null ? "" : start(keys.start().toHex());
+    }
+
+    /** Replaces {@code table 45} with the table's name. The text may contain commands. */
+    public String tables(String text) {
+        return replace(
+                text,
+                TABLE,
+                found -> {
+                    long id = Long.parseLong(found.group(1));
+                    TableInfo table = cache.table(id);
+                    return table == null ? "" : "table " + table.label(id);
+                });
+    }
+
+    /** Like {@link #tables}, and also replaces the hex keys of tables. */
+    public String text(String text) {
+        return tables(replace(text, HEX_KEY, found -> nameOf(bytes(found.group()))));
+    }
+
+    /** Like {@link #text}, and adds the table in which each {@code region 7} now starts. */
+    public String textWithRegions(String text) {
+        return replace(
+                text(text),
+                REGION,
+                found -> {
+                    KeySpan keys = keysOfRegion(found.group(1));
+                    String table = keys == null ? "" : tableOf(keys.start());
+                    return table.isEmpty() ? "" : found.group() + " in " + table;
+                });
+    }
+
+    private static Bytes bytes(String hex) {
+        return Bytes.wrap(HexFormat.of().parseHex(hex));
+    }
+
+    /** Replaces each match for which the function returns a nonempty string. */
+    private String replace(String text, Pattern pattern, Function<MatchResult, String> name) {
+        if (!isOn()) {
+            return text;
+        }
+        return pattern.matcher(text)
+                .replaceAll(
+                        found -> {
+                            String replacement = name.apply(found);
+                            return Matcher.quoteReplacement(
+                                    replacement.isEmpty() ? found.group() : replacement);
+                        });
+    }
+
+    /** Returns a copy of a JSON value with {@code start_name} and {@code end_name} for its keys. */
+    public Object annotate(Object json) {
+        if (!(json instanceof Map<?, ?> fields)) {
+            return json instanceof List<?> list ? list.stream().map(this::annotate).toList() : json;
+        }
+        Map<String, Object> copy = new LinkedHashMap<>();
+        fields.forEach((name, value) -> copy.put(name.toString(), annotate(value)));
+        if (fields.get("start_key") instanceof String start
+                && fields.get("end_key") instanceof String end) {
+            copy.put("start_name", key(start));
+            copy.put("end_name", key(end));
+        } else if (fields.containsKey("hot_degree")) {
+            copy.put("start_name", startOfRegion(Json.text(json, "region_id")));
+        }
+        return copy;
+    }
+
+    /**
+     * Lists the tables that have keys in some regions, those with most regions first.
+     *
+     * @param regions called only if TiDB responds
+     * @return text such as {@code shop.orders (3 regions), shop.items (1 region)}; empty for none
+     */
+    public String tablesIn(Supplier<List<RegionRun>> regions) {
+        if (!isOn() || !cache.attempt(schema -> {})) {
+            return "";
+        }
+        List<RegionRun> runs = new ArrayList<>(regions.get());
+        runs.sort(Comparator.comparing(run -> run.span().start()));
+        Map<TableInfo, Usage> usages = new LinkedHashMap<>();
+        List<Usage.Part> parts = new ArrayList<>();
+        if (runs.isEmpty()
+                || !cache.attempt(
+                        quick ->
+                                Catalog.read(tidb.schema(), Catalog.startIds(runs))
+                                        .forEach(
+                                                table ->
+                                                        usages.put(
+                                                                table,
+                                                                new Usage().own(table, parts))))) {
+            return "";
+        }
+        Usage.assign(runs, parts);
+        List<String> listed = new ArrayList<>();
+        usages.entrySet().stream()
+                .filter(one -> one.getValue().regions() > 0)
+                .sorted(
+                        Comparator.comparing(
+                                        (Map.Entry<TableInfo, Usage> one) ->
+                                                one.getKey().isSystem())
+                                .thenComparingLong(one -> -one.getValue().regions()))
+                .forEach(
+                        one ->
+                                listed.add(
+                                        one.getKey().label()
+                                                + " ("
+                                                + Words.count(one.getValue().regions(), "region")
+                                                + ")"));
+        if (runs.get(0).span().overlaps(TableKeys.META)) {
+            listed.add(0, "TiDB's metadata, which every table needs");
+        }
+        int more = listed.size() - TABLES_LISTED_MAX;
+        return more > 0
+                ? String.join(", ", listed.subList(0, TABLES_LISTED_MAX)) + " and " + more + " more"
+                : String.join(", ", listed);
+    }
+}

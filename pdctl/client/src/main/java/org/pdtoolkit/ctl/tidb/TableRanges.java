@@ -1,0 +1,152 @@
+package org.pdtoolkit.ctl.tidb;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.RegionRuns;
+import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionRun;
+
+/** The key ranges of one table, with which a command selects regions and events. */
+public final class TableRanges {
+    /** More ranges are read together with the keys between them. */
+    private static final int REQUESTS_MAX = 64;
+
+    /** How many ids before and after the table are checked for tables in the same region. */
+    private static final int NEIGHBOURS_MAX = 200;
+
+    private static final Pattern MENTION = Pattern.compile("(?:\\btable |TiDB_DDL_)(\\d{1,18})\\b");
+
+    private final TableInfo table;
+    private final TreeSet<Long> ids;
+
+    public TableRanges(TableInfo table) {
+        this.table = table;
+        ids = new TreeSet<>(table.physicalIds());
+    }
+
+    public TableInfo table() {
+        return table;
+    }
+
+    /** Returns the range from the table's first key to its last, which may have other tables. */
+    public KeySpan hull() {
+        return between(ids.first(), ids.last());
+    }
+
+    private static KeySpan between(long first, long last) {
+        return new KeySpan(TableKeys.table(first).start(), TableKeys.table(last).end());
+    }
+
+    public boolean overlaps(KeySpan span) {
+        Long next = ids.ceiling(firstId(span.start()));
+        return next != null && TableKeys.table(next).overlaps(span);
+    }
+
+    /** Returns the keys of the first table or partition in a span that {@link #overlaps}. */
+    public KeySpan firstPartIn(KeySpan span) {
+        return TableKeys.table(ids.ceiling(firstId(span.start())));
+    }
+
+    /** Returns the lowest id whose keys may be at or after a key. */
+    private static long firstId(Bytes key) {
+        long id = TableKeys.idOf(key);
+        return id != TableKeys.NO_TABLE || TableKeys.META.contains(key) ? id : Long.MAX_VALUE;
+    }
+
+    /** Returns whether a text names the table by an id, as events about its rules do. */
+    public boolean isMentionedIn(String text) {
+        return MENTION.matcher(text)
+                .results()
+                .anyMatch(id -> table.ids().contains(Long.parseLong(id.group(1))));
+    }
+
+    /** Returns a few ranges in key order that cover the table. */
+    public List<KeySpan> spans() {
+        List<Long> gaps = new ArrayList<>();
+        ids.tailSet(ids.first(), false).forEach(id -> gaps.add(id - ids.lower(id)));
+        gaps.sort(Comparator.reverseOrder());
+        long bridged = gaps.size() < REQUESTS_MAX ? 1 : gaps.get(REQUESTS_MAX - 1);
+        List<KeySpan> spans = new ArrayList<>();
+        long first = ids.first();
+        for (long id : ids) {
+            Long next = ids.higher(id);
+            if (next == null || next - id > bridged) {
+                spans.add(between(first, id));
+                first = next == null ? id : next;
+            }
+        }
+        return spans;
+    }
+
+    /** Passes each region of the table to {@code action} once, in key order. */
+    public void scan(PdClient client, Consumer<Region> action) {
+        long[] previous = {0};
+        for (KeySpan span : spans()) {
+            RegionScan.in(
+                    client,
+                    span,
+                    region -> {
+                        if (region.id() != previous[0] && overlaps(region.span())) {
+                            previous[0] = region.id();
+                            action.accept(region);
+                        }
+                    });
+        }
+    }
+
+    /** Returns the totals of the table's regions, in runs that lie within one index. */
+    public List<RegionRun> runs(PdClient client, Consumer<String> progress) {
+        List<RegionRun> runs = new ArrayList<>();
+        for (KeySpan span : spans()) {
+            for (RegionRun run :
+                    RegionRuns.read(client, span, TableKeys.INDEX_PREFIX_BYTES, progress)) {
+                boolean repeated =
+                        !runs.isEmpty() && runs.get(runs.size() - 1).span().equals(run.span());
+                if (!repeated && overlaps(run.span())) {
+                    runs.add(run);
+                }
+            }
+        }
+        return runs;
+    }
+
+    /**
+     * Returns the ranges of the other tables in these runs. Most ids between two tables belong to
+     * DDL jobs and not to tables, so only TiDB can say whether a region is shared.
+     *
+     * @param schema {@code null} to assume that every id is a table
+     */
+    public List<KeySpan> neighbours(List<RegionRun> runs, Schema schema) {
+        SortedSet<Long> candidates = new TreeSet<>();
+        for (RegionRun run : runs) {
+            long own = ids.ceiling(firstId(run.span().start()));
+            long id = Math.max(Math.max(0, own - NEIGHBOURS_MAX), firstId(run.span().start()));
+            for (int left = 2 * NEIGHBOURS_MAX;
+                    left > 0 && TableKeys.table(id).overlaps(run.span());
+                    id++) {
+                if (!ids.contains(id)) {
+                    candidates.add(id);
+                    left--;
+                }
+            }
+        }
+        Stream<Long> existing =
+                schema == null
+                        ? candidates.stream()
+                        : Catalog.definitions(schema, candidates).stream()
+                                .filter(other -> !other.view())
+                                .flatMap(other -> other.physicalIds().stream())
+                                .filter(candidates::contains);
+        return existing.distinct().map(TableKeys::table).toList();
+    }
+}

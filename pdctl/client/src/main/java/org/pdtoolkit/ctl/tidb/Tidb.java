@@ -1,0 +1,216 @@
+package org.pdtoolkit.ctl.tidb;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
+
+/**
+ * Finds the {@link Schema} of a cluster, on first use: the bundle's, that of the given address, or
+ * that of the first registered TiDB server that responds.
+ *
+ * <p>Thread-safe.
+ */
+public final class Tidb {
+    /** The setting with which pdctl contacts no TiDB. */
+    public static final String OFF = "off";
+
+    static final String HINT = "pass a TiDB's status address with --tidb HOST:PORT, or --tidb off";
+
+    /** The number of servers, and of PD members, that are asked at the same time. */
+    private static final int CANDIDATES_MAX = 8;
+
+    private static final String BY_ID = "name the table by its id, such as t45";
+
+    private final Connection connection;
+    private final String setting;
+    private volatile Function<Duration, Schema> found;
+
+    /**
+     * Creates the finder.
+     *
+     * @param setting a status address, {@link #OFF}, or empty to look in etcd
+     */
+    public Tidb(Connection connection, String setting) {
+        this.connection = connection;
+        this.setting = setting;
+    }
+
+    /** Throws a usage error unless the text is a valid setting. */
+    public static String checked(String setting) {
+        if (!setting.isEmpty()
+                && !setting.equals(OFF)
+                && !setting.matches("(https?://)?[\\w.:\\[\\]-]+:\\d{1,5}/?")) {
+            throw CtlException.usage(
+                    "invalid TiDB address '"
+                            + setting
+                            + "': expected a status port's HOST:PORT, or off",
+                    "for example: pdctl --tidb 127.0.0.1:10080 table");
+        }
+        return setting;
+    }
+
+    public boolean isOff() {
+        return setting.equals(OFF);
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    /** Like {@link #schema(Duration)}, with the connection's timeout. */
+    public Schema schema() {
+        return schema(connection.timeout());
+    }
+
+    /**
+     * Returns the schema.
+     *
+     * @param timeout limits the search for a server, and then each request
+     * @throws CtlException if no TiDB responds
+     */
+    Schema schema(Duration timeout) {
+        Function<Duration, Schema> known = found;
+        if (known == null) {
+            known = find(timeout);
+            found = known;
+        }
+        return known.apply(timeout);
+    }
+
+    /**
+     * Returns the schema, or {@code null} if names are off or no TiDB responds, which a note says.
+     *
+     * @param quick whether to search for only a second
+     */
+    public Schema schemaIfAny(boolean quick, Consumer<String> notes) {
+        if (isOff()) {
+            return null;
+        }
+        try {
+            schema(quick ? NameCache.QUICK_TIMEOUT : connection.timeout());
+            return schema();
+        } catch (CtlException e) {
+            Cancellation.check();
+            notes.accept(noteFor(e));
+            return null;
+        }
+    }
+
+    String noteFor(CtlException failure) {
+        return "tables are shown by id: "
+                + failure.getMessage()
+                + (connection.isOffline() ? "" : "; " + HINT);
+    }
+
+    /** Makes the next call search again, because the server has failed. */
+    void forget() {
+        found = null;
+    }
+
+    private Function<Duration, Schema> find(Duration timeout) {
+        if (isOff()) {
+            throw new CtlException(
+                    ExitCode.USAGE, "table names are turned off", "omit --tidb off, or " + BY_ID);
+        }
+        if (connection.isOffline()) {
+            Schema saved =
+                    new SavedSchema(
+                            connection.transport().recordedTables().orElseThrow(Tidb::noNames));
+            return any -> saved;
+        }
+        long deadline = System.nanoTime() + timeout.toNanos();
+        List<String> addresses = setting.isEmpty() ? registered(deadline) : List.of(setting);
+        Endpoint server =
+                first(
+                        addresses,
+                        address -> {
+                            Endpoint endpoint = endpoint(address);
+                            new StatusPort(connection, endpoint, timeout).check();
+                            return endpoint;
+                        },
+                        deadline,
+                        "TiDB at " + addresses.get(0));
+        return limit -> new StatusPort(connection, server, limit);
+    }
+
+    private List<String> registered(long deadline) {
+        Connection direct = connection.withTransport(null);
+        List<String> addresses =
+                new ArrayList<>(
+                        first(
+                                direct.endpoints(),
+                                member ->
+                                        TidbServers.statusAddresses(
+                                                direct.withEndpoints(List.of(member))),
+                                deadline,
+                                "PD"));
+        if (addresses.isEmpty()) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND, "no running TiDB server is registered in PD", HINT);
+        }
+        Collections.shuffle(addresses);
+        return addresses;
+    }
+
+    /** Returns the URL of an address. TiDB uses TLS on its status port if it does so towards PD. */
+    private Endpoint endpoint(String address) {
+        boolean tls =
+                connection.endpoints().stream().anyMatch(pd -> pd.base().startsWith("https:"));
+        return Endpoint.parseList(
+                        address.contains("://")
+                                ? address
+                                : (tls ? "https://" : "http://") + address)
+                .get(0);
+    }
+
+    /** Returns the first result. Threads also bound a name lookup, which has no timeout. */
+    private static <T, R> R first(
+            List<T> candidates, Function<T, R> request, long deadline, String who) {
+        List<Callable<R>> tasks =
+                candidates.stream()
+                        .limit(CANDIDATES_MAX)
+                        .<Callable<R>>map(one -> () -> request.apply(one))
+                        .toList();
+        ExecutorService threads =
+                Executors.newCachedThreadPool(
+                        task -> {
+                            Thread thread = new Thread(task, "pdctl-tidb");
+                            thread.setDaemon(true);
+                            return thread;
+                        });
+        try {
+            return threads.invokeAny(tasks, deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new IllegalStateException(e);
+        } catch (TimeoutException e) {
+            Cancellation.check();
+            throw new CtlException(
+                    ExitCode.CANNOT_CONNECT, who + " did not respond in time", HINT, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CtlException(ExitCode.INTERRUPTED, "interrupted", "", e);
+        } finally {
+            threads.shutdown();
+        }
+    }
+
+    private static CtlException noNames() {
+        return new CtlException(ExitCode.FAILED, "the bundle has no table names", BY_ID);
+    }
+}

@@ -1,0 +1,116 @@
+package org.pdtoolkit.ctl.preview;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.RegionRuns;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.RegionFit;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.RuleSet;
+
+/** Matches regions against their placement rules with the scheduler's code, for any server. */
+public final class RuleCheck {
+    /** The regions to which a rule applies, and those of them that do not meet it. */
+    public record Count(long regions, long unmet) {
+        public Count plus(Count other) {
+            return new Count(regions + other.regions, unmet + other.unmet);
+        }
+    }
+
+    private final ClusterModel model;
+    private final RuleSet rules;
+    private final Map<Rule, Count> counts = new LinkedHashMap<>();
+
+    /** Reads the rules of the key ranges that are wanted. */
+    public RuleCheck(
+            PdClient client, StoreLiveness stores, Object config, Predicate<KeySpan> wanted) {
+        boolean ruled =
+                Json.text(Json.field(config, "replication"), "enable-placement-rules")
+                        .equals("true");
+        model = new ClusterModel(stores, config, ruled ? bundles(client, wanted) : null, null);
+        rules = ruled ? model.cluster.rules() : RuleSet.defaults(model.cluster.settings());
+    }
+
+    /** Streams the rule groups, because each table with a policy has one. */
+    private static List<Object> bundles(PdClient client, Predicate<KeySpan> wanted) {
+        List<Object> bundles = new ArrayList<>();
+        client.read(
+                "get the placement rules",
+                PlacementRequests.API + "config/placement-rule",
+                body -> {
+                    bundles.clear();
+                    try (JsonParser parser = new JsonFactory().createParser(body)) {
+                        while (parser.nextToken() != null) {
+                            Object bundle =
+                                    parser.currentToken() == JsonToken.START_OBJECT
+                                            ? Json.value(parser)
+                                            : null;
+                            if (Json.list(bundle, "rules").stream()
+                                    .map(RuleCheck::span)
+                                    .anyMatch(wanted)) {
+                                bundles.add(bundle);
+                            }
+                        }
+                    }
+                });
+        return bundles;
+    }
+
+    private static KeySpan span(Object rule) {
+        return new KeySpan(RegionRuns.key(rule, "start_key"), RegionRuns.key(rule, "end_key"));
+    }
+
+    /**
+     * Counts a region, and returns why it does not meet its rules, or an empty string.
+     *
+     * @param keys the part of the region that matters
+     */
+    public String add(Region region, KeySpan keys) {
+        List<Rule> applied = rules.of(region);
+        if (applied.isEmpty()) {
+            List<Rule> own =
+                    rules.of(
+                            new KeySpan(
+                                    keys.start(), keys.start().concat(Bytes.wrap(new byte[1]))));
+            own.forEach(rule -> counts.merge(rule, new Count(1, 1), Count::plus));
+            return "must be split at a rule's boundary";
+        }
+        RegionFit fit = RegionFit.of(model.cluster.stores(), applied, region);
+        String problem = fit.orphans().isEmpty() ? "" : "has a peer that no rule needs";
+        for (RegionFit.RuleFit one : fit.rules()) {
+            boolean met = one.satisfied() && isIsolated(one);
+            counts.merge(one.rule(), new Count(1, met ? 0 : 1), Count::plus);
+            problem =
+                    met ? problem : "does not meet " + one.rule().groupId() + "/" + one.rule().id();
+        }
+        return problem;
+    }
+
+    /** Returns whether the peers differ in the location labels down to the isolation level. */
+    private static boolean isIsolated(RegionFit.RuleFit fit) {
+        List<String> labels = fit.rule().locationLabels();
+        List<String> levels = labels.subList(0, labels.indexOf(fit.rule().isolationLevel()) + 1);
+        return levels.isEmpty()
+                || fit.stores().size()
+                        == fit.stores().stream()
+                                .map(store -> levels.stream().map(store.info()::label).toList())
+                                .distinct()
+                                .count();
+    }
+
+    /** Returns the counts by rule, in the order of first use. */
+    public Map<Rule, Count> counts() {
+        return counts;
+    }
+}
