@@ -24,7 +24,7 @@ resolve_workload() {
 
 # Samples the load every 5 s instead of every minute, so that 'pdctl hot map' fills quickly. Runs once.
 set_heat_interval() {
-    [[ $workload == tidb && ! -e $dir/heat-set ]] || return 0
+    [[ ($workload == tidb || -n $tidb) && ! -e $dir/heat-set ]] || return 0
     "$root/scripts/pdctl" -u "$(client_urls)" config set hot-regions-write-interval 5s >/dev/null {lock}>&- ||
         fail 1 "playground: cannot set hot-regions-write-interval; the members are still running" \
             "retry: $(own_command --detach)"

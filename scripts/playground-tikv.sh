@@ -19,14 +19,16 @@ resolve_tikv_settings() {
         usage_error "with --tikv, --stores takes 1 to $tikv_stores_max, got '$stores'"
 }
 
-# Makes tikv an absolute path, or exits. A name without a slash is also searched for in PATH.
-check_tikv() {
-    local next="Pass the tikv-server binary, for example --tikv ~/tikv/target/release/tikv-server."
-    [[ $tikv == */* || -e $tikv ]] || tikv=$(type -P "$tikv" || printf '%s' "$tikv")
-    [[ -e $tikv ]] || fail 2 "playground: invalid --tikv '$tikv': no such file." "$next"
-    [[ ! -d $tikv ]] || fail 2 "playground: invalid --tikv '$tikv': it is a directory." "$next"
-    [[ -x $tikv ]] || fail 2 "playground: invalid --tikv '$tikv': the file is not executable." "$next"
-    [[ $tikv == /* ]] || tikv="$PWD/${tikv#./}"
+# Makes a variable an absolute path, or exits: check_program tikv|tidb. A name without a slash is
+# also searched for in PATH.
+check_program() {
+    local file=${!1} next="Pass the $1-server binary, for example --$1 ~/bin/$1-server."
+    [[ $file == */* || -e $file ]] || file=$(type -P "$file" || printf '%s' "$file")
+    [[ -e $file ]] || fail 2 "playground: invalid --$1 '$file': no such file." "$next"
+    [[ ! -d $file ]] || fail 2 "playground: invalid --$1 '$file': it is a directory." "$next"
+    [[ -x $file ]] || fail 2 "playground: invalid --$1 '$file': the file is not executable." "$next"
+    [[ $file == /* ]] || file="$PWD/${file#./}"
+    printf -v "$1" %s "$file"
 }
 
 # Sets stopped_tikv to the numbers of the stores that are not running.
@@ -42,12 +44,8 @@ find_stopped_tikv() {
 start_tikv() {
     local i=$1 labels=()
     [[ -z $zones ]] || labels=(--labels "zone=z$(((i - 1) % zones + 1))")
-    [[ -e $dir/tikv.toml ]] || cp "$root/scripts/playground-tikv.toml" "$dir/tikv.toml"
-    # gRPC would send even loopback connections to http_proxy.
-    no_grpc_proxy=127.0.0.1 start_process "tikv$i" "$tikv" --data-dir "$dir/tikv$i/data" \
-        --config "$dir/tikv.toml" --pd-endpoints "$(client_urls)" \
-        --addr "127.0.0.1:$(tikv_port "$i")" --status-addr "127.0.0.1:$(tikv_status_port "$i")" \
-        "${labels[@]+"${labels[@]}"}"
+    tikv_command "$tikv" "$dir" "tikv$i" "$(client_urls)" "$(tikv_port "$i")"
+    start_process "tikv$i" "${server_command[@]}" "${labels[@]+"${labels[@]}"}"
 }
 
 explain_tikv_exit() {
@@ -115,7 +113,7 @@ control_tikv() {
     else
         print_status >/dev/null ||
             fail 1 "playground: no member is running in $dir; start the playground with --detach first"
-        check_tikv
+        check_program tikv
         check_ports "$name"
         start_tikv "$store"
         wait_tikv "$store" || exit 1

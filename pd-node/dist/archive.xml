@@ -37,6 +37,7 @@
       <includes>
         <include>lib.sh</include>
         <include>playground-*</include>
+        <include>sql-cluster.sh</include>
       </includes>
       <fileMode>0644</fileMode>
     </fileSet>

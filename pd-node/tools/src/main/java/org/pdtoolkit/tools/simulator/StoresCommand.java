@@ -100,7 +100,8 @@ public final class StoresCommand implements Runnable {
             paramLabel = "NAME",
             defaultValue = "uniform",
             description =
-                    "uniform, or tidb for five TiDB tables with moving hot spots"
+                    "uniform, or tidb for TiDB tables with moving hot spots and, without TLS,"
+                            + " a loopback status port with their names"
                             + " (default: ${DEFAULT-VALUE}).")
     private String workload;
 
@@ -259,7 +260,11 @@ public final class StoresCommand implements Runnable {
                 new SimCluster.Load(splitMib, writeMib, regionHeartbeatSeconds, downAfterSeconds);
         StoreSimulator.Options options =
                 new StoreSimulator.Options(plan, load, heartbeatSeconds, dir, untilQuiet);
-        try (StoreSimulator simulator = new StoreSimulator(urls, tls(), options, out)) {
+        // pdctl expects TLS from the TiDB of a cluster with TLS, which the simulated one lacks.
+        boolean named = plan.keys() == KeyFormat.TIDB && tls().isEmpty();
+        SimTidb tidb = named ? new SimTidb(urls, SimSchema.WORKLOAD) : null;
+        try (tidb;
+                StoreSimulator simulator = new StoreSimulator(urls, tls(), options, out)) {
             simulator.start();
             simulator.await();
         }
