@@ -26,9 +26,11 @@ run_migration() {
     check_host() { echo 512 >"$work/heap.$1"; }
     enable_unit() { :; }
     disable_unit() { :; }
-    stop_unit() {
+    stage() { :; }
+    retire() {
         find_pid "${names[$1]}"
         [[ -z $pid ]] || { kill -KILL "$pid" && wait_gone "$pid" "$stop_seconds"; }
+        on "$1" host_retire "$(data_of "$1" "$source")" "before-$token"
     }
     start_unit() {
         on "$1" host_activate "$(data_of "$@")" "$3"

@@ -17,13 +17,13 @@
 # shellcheck disable=SC2154,SC2317
 set -euo pipefail
 
-names=() hosts=() urls=() peers=() units=() data_dirs=() details=()
+names=() hosts=() urls=() members=() units=() data_dirs=() details=()
 
 # member NAME SSH_HOST CLIENT_URL PEER_URLS UNIT DATA_DIR DETAIL...
 # UNIT and DATA_DIR are pd-server's. The details are TiUP's bin directory, or the lines of pd-node's
 # configuration file. If members are added or removed, edit the list below.
 member() {
-    names+=("$1") hosts+=("$2") urls+=("$3") peers+=("$4") units+=("$5") data_dirs+=("$6")
+    names+=("$1") hosts+=("$2") urls+=("$3") members+=("$1=$4") units+=("$5") data_dirs+=("$6")
     details+=("$(printf '%s\n' "${@:7}")")
 }
 
@@ -47,13 +47,13 @@ die() {
 
 # ---- Functions that run as root on a member's host ----
 
-# Prints a data directory's real path. Fails if the directory cannot be renamed.
-host_path() {
-    local path
+# Sets path to a data directory's real path, which must be renameable: host_find DATA_DIR [SUFFIX].
+# Also clears away DATA_DIR.SUFFIX if host_fill has turned it into a placeholder.
+host_find() {
     path=$(readlink -m "$1")
     [[ ! -e $path || $(stat -c %d "$path") == "$(stat -c %d "$path/..")" ]] ||
         die "$path is a mount point; the data directory must be a directory within its file system"
-    printf '%s' "$path"
+    [[ ! -e $path.${2:-}/MIGRATION ]] || mv -T "$path.$2" "$path.placeholder"
 }
 
 # Creates a placeholder, on which both programs refuse to start: host_placeholder PATH OWNER.
@@ -62,15 +62,13 @@ host_placeholder() {
     local note='This placeholder keeps pd-server and pd-node from starting here. See migrate.sh.'
     rm -rf "$1"
     mkdir -p "$1/member/wal"
-    echo "$note" >"$1/MIGRATION"
-    echo "$note" >"$1/member/wal/0000000000000000-0000000000000000.wal"
+    echo "$note" | tee "$1/MIGRATION" "$1/member/snap" >"$1/member/wal/0000000000000000-0000000000000000.wal"
     chown -R "$2" "$1"
 }
 
 # Puts a placeholder where there is no data yet: host_reserve DATA_DIR [OWNER].
 host_reserve() {
-    local path
-    path=$(host_path "$1")
+    host_find "$1"
     [[ ! -e $path/MIGRATION ]] || return 0
     [[ -z $(ls -A "$path" 2>/dev/null) ]] || die "$path is not empty; move it away if it is not needed"
     [[ $# == 2 || -d $path ]] || die "$path is missing; create it for the user that runs pd-server"
@@ -80,8 +78,7 @@ host_reserve() {
 
 # Renames the data to DATA_DIR.SUFFIX and leaves a placeholder: host_retire DATA_DIR SUFFIX.
 host_retire() {
-    local path
-    path=$(host_path "$1")
+    host_find "$1" "$2"
     [[ ! -e $path/MIGRATION ]] || return 0
     host_placeholder "$path.placeholder" "$(stat -c %u:%g "$path" "$path".* 2>/dev/null | head -n 1)"
     [[ ! -e $path ]] || mv -T "$path" "$path.$2"
@@ -89,10 +86,22 @@ host_retire() {
     sync "${path%/*}/"
 }
 
+# Links DATA_DIR.SUFFIX into a standby's placeholder, because the unit's sandbox would keep a renamed
+# directory read-only. One rename then swaps the roles of the two: host_fill DATA_DIR SUFFIX.
+host_fill() {
+    rm -rf "$path.placeholder"
+    find "$path" -mindepth 1 -maxdepth 1 ! -name MIGRATION ! -name STANDBY ! -name member -exec rm -rf {} +
+    cp -alf "$path.$2/." "$path"
+    find "$path" -type d -exec sync {} +
+    mv "$path/MIGRATION" "$path.$2/MIGRATION"
+    sync "$path"
+    host_find "$1" "$2"
+}
+
 # Replaces the placeholder with DATA_DIR.SUFFIX, if that exists: host_activate DATA_DIR SUFFIX.
 host_activate() {
-    local path
-    path=$(host_path "$1")
+    host_find "$1" "$2"
+    [[ ! -e $path.$2 || ! -e $path/MIGRATION || ! -e $path/STANDBY ]] || host_fill "$1" "$2"
     if [[ -e $path.$2 ]]; then
         [[ ! -e $path || -e $path/MIGRATION ]] || die "$path holds data, but a placeholder was expected"
         rm -rf "$path.placeholder"
@@ -106,8 +115,7 @@ host_activate() {
 
 # Unpacks standard input to DATA_DIR.SUFFIX, for the placeholder's owner: host_receive DATA_DIR SUFFIX.
 host_receive() {
-    local path
-    path=$(host_path "$1")
+    host_find "$1"
     mkdir -m 700 "$path.$2"
     tar -xzf - --no-same-owner -C "$path.$2"
     chown -R "$(stat -c %u:%g "$path")" "$path.$2"
@@ -123,6 +131,36 @@ host_stop() {
     systemctl kill --signal=KILL "$1" 2>/dev/null || true
     systemctl stop "$1"
     systemctl reset-failed "$1" 2>/dev/null || true
+}
+
+# Keeps the regions from standard input for pd-node. If it can stand by already, waits until it is
+# warm: host_stage UNIT DATA_DIR.
+host_stage() {
+    host_find "$2"
+    cat >"$path.regions"
+    [[ -e $path/MIGRATION ]] || return 0
+    mkdir -p "$path/WARM-UP"
+    host_stand_by "$@"
+    while [[ -e $path/WARM-UP ]]; do
+        { systemctl is-active "$1" >/dev/null && ((SECONDS < 600)); } ||
+            die "$1 does not stand by; read its log, and check that it is of the same release as pdctl"
+        sleep 0.3
+    done
+}
+
+# Starts pd-node on the placeholder, if regions are staged: host_stand_by UNIT DATA_DIR.
+host_stand_by() {
+    host_find "$2"
+    [[ -e $path.regions && -e $path/MIGRATION ]] || return 0
+    mv "$path.regions" "$path/STANDBY"
+    chown -R "$(stat -c %u:%g "$path")" "$path"
+    systemctl start "$1"
+}
+
+host_end_standby() {
+    host_find "$2"
+    [[ ! -e $path/MIGRATION || ! -e $path/STANDBY ]] || { host_stop "$1" && rm "$path/STANDBY"; }
+    rm -rf "$path.regions" "$path/WARM-UP"
 }
 
 # Stops a new member and puts its data aside again: host_withdraw UNIT DATA_DIR OLD_DATA_DIR TOKEN.
@@ -155,8 +193,7 @@ host_require_closed() {
 
 # Checks the running member, and prints half of the host's memory in MiB: host_check UNIT DATA_DIR.
 host_check() {
-    local path
-    path=$(host_path "$2")
+    host_find "$2"
     systemctl is-active "$1" >/dev/null || die "the unit $1 is not active"
     [[ -d $path/member && ! -e $path/MIGRATION ]] || die "$path is not the data directory of a member"
     awk '$1 == "MemTotal:" { print int($2 / 2048) }' /proc/meminfo
@@ -237,28 +274,7 @@ package_of() {
     if [[ $1 == pd-node ]]; then echo "$tiup_package"; else echo "$work/pd-server.tar.gz"; fi
 }
 
-# Checks that TiUP knows the cluster by this name. If TiUP lists no members, a patch with the
-# running program changes nothing, and fails with the error that a move would get.
-check_tiup_cluster() {
-    [[ $deployment == tiup ]] || return 0
-    local listed index
-    command -v tiup >/dev/null || die "tiup is not on the PATH; run this script on TiUP's control machine"
-    listed=$(tiup cluster display "$tiup_cluster" -R pd 2>/dev/null </dev/null |
-        sed 's/\x1b\[[0-9;]*m//g' | awk '$2 == "pd" { print $1 }') || true
-    if [[ -z $listed ]]; then
-        patch_tiup "$source" || die "TiUP cannot patch the cluster $tiup_cluster; see 'tiup cluster list'"
-        return
-    fi
-    # TiUP lists a member by its ssh host, which can differ from the advertised one.
-    for index in "${!names[@]}"; do
-        grep -qxF -e "${urls[index]#*://}" -e "${hosts[index]}:${urls[index]##*:}" <<<"$listed" ||
-            die "TiUP's cluster $tiup_cluster has the members ${listed//$'\n'/ }, but not ${urls[index]#*://}"
-    done
-}
-
-patch_tiup() {
-    tiup cluster patch "$tiup_cluster" "$(package_of "$1")" -R pd --offline "${@:2}" --yes >&2 </dev/null
-}
+patch_tiup() { tiup cluster patch "$tiup_cluster" "$(package_of "$1")" -R pd --offline --overwrite --yes >&2 </dev/null; }
 
 # With TiUP, both programs share one unit, and a patch selects the program for the next start.
 # Each refuses the other's data directory, so a restart in between is harmless.
@@ -266,7 +282,7 @@ patch_tiup() {
 select_target() {
     [[ $deployment == tiup ]] || return 0
     each keep_program
-    patch_tiup "$target" --overwrite
+    patch_tiup "$target"
     each check_tiup
 }
 
@@ -288,7 +304,15 @@ save_pd_server() {
 
 enable_unit() { on "$1" systemctl enable --quiet "$(unit_of "$@")"; }
 disable_unit() { on "$1" systemctl disable --quiet "$(unit_of "$@")"; }
-stop_unit() { on "$1" host_stop "$(unit_of "$@")" -- host_require_closed "${urls[$1]}"; }
+stage() { on "$1" host_stage "$(unit_of "$@")" "$(data_of "$@")" <"$work/regions"; }
+end_standby() { on "$1" host_end_standby "$(unit_of "$@")" "$(data_of "$@")"; }
+
+# Stops an old member and puts its data aside. With TiUP, that frees the unit for a standby.
+retire() {
+    on "$1" host_stop "$(unit_of "$1" "$source")" -- host_require_closed "${urls[$1]}" \
+        -- host_retire "$(data_of "$1" "$source")" "before-$token" \
+        -- host_stand_by "$(unit_of "$1" "$target")" "$(data_of "$1" "$target")"
+}
 
 # Starts a member, on the data in DATA_DIR.$3 if that exists.
 start_unit() { on "$1" host_activate "$(data_of "$@")" "$3" -- systemctl start "$(unit_of "$@")"; }
@@ -342,6 +366,7 @@ some() {
         which+=" ${names[index]}"
         ((failed[index] != 255)) || missing[index]=${names[index]}
     done
+    ((${#missing[@]} == 0)) || log "ssh has failed; check MIGRATE_SSH, and that known_hosts has each host's key"
     [[ -z $which ]] || die "the step $2 failed for$which"
 }
 
@@ -390,38 +415,25 @@ leave() {
 
 # Sets serving, leader (an index) and term. Fails if the cluster is not the one described above.
 read_leader() {
-    local line id name members index expected=()
+    local line id name found index
     line=$(ctl migrate leader -o raw)
-    read -r serving id name term members <<<"$line"
+    read -r serving id name term found <<<"$line"
     [[ $id == "$cluster_id" ]] || die "these addresses serve cluster $id, not $cluster_id"
     for index in "${!names[@]}"; do
-        expected+=("${names[index]}=${peers[index]}")
         [[ ${names[index]} != "$name" ]] || leader=$index
     done
-    [[ $(tr ' ' '\n' <<<"$members" | sort) == "$(printf '%s\n' "${expected[@]}" | sort)" ]] ||
-        die "the members are now $members; update the member lines of this script"
+    [[ $(tr ' ' '\n' <<<"$found" | sort) == "$(printf '%s\n' "${members[@]}" | sort)" ]] ||
+        die "the members are now $found; update the member lines of this script"
 }
 
-# Builds one member's data directory on this machine: build INDEX SNAPSHOT.
-# A fenced snapshot holds every write. Margins of 0 tell pd-node that nothing was lost.
+# Builds all data directories in $work/build. The rehearsal's call warms the JVM up: build SNAPSHOT.
 build() {
-    local index cluster='' flags
-    for index in "${!names[@]}"; do
-        cluster+=,${names[index]}=${peers[index]//,/,${names[index]}=}
-    done
-    flags=(--name "${names[$1]}" --data-dir "$work/build/$1" --initial-cluster "${cluster#,}"
-        --initial-cluster-token "$token" --initial-advertise-peer-urls "${peers[$1]}")
-    if [[ $target == pd-node ]]; then
-        quietly "restore$1" pd-node snapshot restore "$2" "${flags[@]}" --id-margin 0 --timestamp-margin 0
-    else
-        quietly "restore$1" etcdutl snapshot restore "$work/build/etcd.db" "${flags[@]}"
-    fi
-}
-
-convert() {
+    local line=''
     rm -rf "$work/build"
-    mkdir "$work/build"
-    [[ $target == pd-node ]] || quietly convert pd-node snapshot convert "$1" --to etcd --output "$work/build/etcd.db"
+    echo "$1" >&"${builder[1]:-}" || true
+    until [[ $line == restored ]]; do
+        read -r line <&"${builder[0]:-}" || die "the restore for $target failed"
+    done
 }
 
 # Runs a command, and shows its output only if it fails: quietly LOG_NAME COMMAND...
@@ -431,13 +443,7 @@ quietly() {
     return 1
 }
 
-# Retires a stopped member's data, and puts the target's data beside the placeholder.
-replace() {
-    on "$1" host_require_closed "${urls[$1]}" -- host_retire "$(data_of "$1" "$source")" "before-$token"
-    build "$1" "$work/$token.snapshot"
-    tar -czf - -C "$work/build/$1" . | on "$1" host_receive "$(data_of "$1" "$target")" "$token"
-}
-
+deliver() { tar -czf - -C "$work/build/$1" . | on "$1" host_receive "$(data_of "$1" "$target")" "$token"; }
 remove_incoming() { on "$1" host_remove "$(data_of "$1" "$target")" "$token"; }
 
 withdraw() {
@@ -456,11 +462,7 @@ fetch_evidence() {
     mv "$copy.out" "$copy.json"
 }
 
-save_regions() {
-    quietly regions ctl migrate save-regions "$work/regions.part"
-    sync "$work/regions.part"
-    mv "$work/regions.part" "$work/regions"
-}
+save_regions() { quietly regions ctl migrate save-regions "$work/regions"; }
 
 # Waits until a program serves, and gives it the saved regions. Sets routed if no route is missing.
 await_service() {
@@ -474,19 +476,6 @@ await_members() {
     ((${#missing[@]} > 0)) || quietly wait ctl wait ready --members "${#names[@]}" --limit "$wait_limit"
 }
 
-# Priorities are stored by member id, and a restore assigns new ids. Those of missing members stay.
-set_priorities() {
-    local name priority
-    while read -r name priority; do
-        if [[ " ${missing[*]:-} " == *" $name "* ]]; then
-            echo "$name $priority"
-        elif [[ " ${names[*]} " == *" $name "* ]]; then
-            quietly priority ctl member leader_priority "$name" "$priority" </dev/null
-        fi
-    done <"$work/priorities" >"$work/priorities.new"
-    mv "$work/priorities.new" "$work/priorities"
-}
-
 rehearse() {
     source=$serving target=pd-node token=$(date -u +%Y%m%dT%H%M%S)-$RANDOM
     [[ $source == pd-server ]] || target=pd-server
@@ -497,41 +486,48 @@ rehearse() {
     log "checking the hosts and the cluster"
     rm -f "$work"/heap.*
     each check_host "$source"
-    ctl migrate check --heap "${MIGRATE_HEAP:-$(sort -n "$work"/heap.* | head -n 1)MiB}" -o table
     save_pd_server
-    check_tiup_cluster
+    ctl migrate check --heap "${MIGRATE_HEAP:-$(sort -n "$work"/heap.* | head -n 1)MiB}" -o table \
+        ${tiup_cluster:+--tiup "$tiup_cluster" --package "$tiup_package"}
     each prepare_host "$target"
     log "trying a restore for $target"
     quietly record ctl migrate record "$work/rehearsal.json"
     save_regions
     quietly save ctl snapshot save "$work/rehearsal.snapshot"
-    convert "$work/rehearsal.snapshot"
-    build 0 "$work/rehearsal.snapshot"
+    coproc builder {
+        exec {migration_lock}>&-
+        pd-node snapshot restore-members --for "$target" --output "$work/build" --token "$token" "${members[@]}"
+    }
+    build "$work/rehearsal.snapshot"
     rm -r "$work/build" "$work"/rehearsal.*
 }
 
-# Stops the followers, saves the leader's data, and stops it. The first members to stop leave a
-# bare quorum, which keeps serving. From then on an election needs the leader's vote, so an
-# unchanged term proves that the snapshot has every acknowledged write.
+# Stops the followers, delivers the leader's data to all hosts, and stops the leader, which serves
+# timestamps until then. The first members to stop leave a bare quorum. From then on an election needs
+# the leader's vote, so an unchanged term proves that the snapshot has every acknowledged write.
 fence() {
     local index spare='' rest='' count=$(((${#names[@]} - 1) / 2))
     read_leader
     for index in "${!names[@]}"; do
         ((index == leader || count-- <= 0)) || spare+=" $index"
     done
-    some "$spare" stop_unit "$source"
+    some "$spare" retire
     save_regions
+    [[ $target != pd-node ]] || each stage "$target"
     read_leader
     for index in "${!names[@]}"; do
         [[ $index == "$leader" || "$spare " == *" $index "* ]] || rest+=" $index"
     done
     log "pausing the service"
     paused=$(date +%s%3N)
-    some "$rest" stop_unit "$source"
+    some "$rest" retire
     lap 'stop the followers'
     quietly save ctl -u "${urls[leader]}" snapshot save "$work/$token.snapshot" --fenced-term "$term"
     lap snapshot
-    some "$leader" stop_unit "$source"
+    build "$work/$token.snapshot"
+    each deliver
+    lap restore
+    some "$leader" retire
     lap 'stop the leader'
 }
 
@@ -540,13 +536,8 @@ switch() {
     enter stopping
     select_target
     each disable_unit "$source"
-    ctl member -o raw --jq '.members[] | select(.leader_priority) | "\(.name) \(.leader_priority)"' \
-        >"$work/priorities"
     quietly record ctl migrate record "$work/$token.json"
     fence
-    convert "$work/$token.snapshot"
-    each replace
-    lap restore
     enter starting
     finish
 }
@@ -565,11 +556,12 @@ finish() {
     quorum enable_unit "$target"
     [[ $deployment != tiup ]] || quorum drop_program
     await_members
-    set_priorities
+    quietly priority ctl migrate set-priorities "$work/$token.json" ${missing[@]+"${missing[@]}"}
     if [[ $phase == verifying ]]; then
         ctl migrate verify "$work/$token.json" --wait "$wait_limit" -o table || code=$?
         ((code != 0)) || enter completing
     fi
+    [[ $deployment != tiup ]] || ctl migrate pin "$tiup_cluster" "$tiup_package" "$target" -o raw
     require_every_host "$target"
     leave
     ((code == 0)) || die "$target serves the cluster, but 'pdctl migrate verify $work/$token.json' failed"
@@ -583,6 +575,7 @@ undo() {
     log "undoing the move to $target"
     [[ $phase != discarding ]] || attempt withdraw
     [[ $phase != discarding ]] || attempt disable_unit "$target"
+    attempt end_standby "$target"
     [[ $deployment != tiup ]] || attempt restore_program
     attempt enable_unit "$source"
     quorum start_unit "$source" "before-$token"
@@ -591,7 +584,7 @@ undo() {
     require_every_host "$source"
     if [[ $deployment == tiup ]]; then
         # TiUP keeps the last patch for members that are added later.
-        patch_tiup "$source" --overwrite || die "$source serves the cluster, but 'tiup cluster patch' failed"
+        patch_tiup "$source" || die "$source serves the cluster, but 'tiup cluster patch' failed"
         each drop_program
     fi
     await_members
@@ -602,7 +595,7 @@ undo() {
 # Returns to the old data if the new members' data shows that they never had a leader. That data is
 # put aside first, so that the answer cannot change afterwards.
 discard() {
-    local members
+    local moved
     if [[ $phase == starting ]]; then
         ! ctl migrate leader >/dev/null 2>&1 || die "$target has a leader, so it may have served; use 'move' or 'back'"
         log "stopping the new members to read their data"
@@ -610,8 +603,8 @@ discard() {
         mkdir "$work/evidence"
         attempt withdraw
         parallel "$(present)" fetch_evidence
-        mapfile -t members <"$work/members"
-        if ! ctl migrate check-discard "$work/evidence" "${members[@]}" -o table; then
+        mapfile -t moved <"$work/members"
+        if ! ctl migrate check-discard "$work/evidence" "${moved[@]}" -o table; then
             attempt start_unit "$target" "$token"
             die "nothing was discarded"
         fi
@@ -626,6 +619,7 @@ on_exit() {
     local code=$?
     trap - EXIT
     trap '' INT TERM HUP PIPE
+    [[ -z ${builder[1]:-} ]] || eval "exec ${builder[1]}>&-"
     wait
     [[ ! -e $work/phase ]] || read -r phase _ <"$work/phase"
     if [[ $phase == stopping && $undo_on_exit == true ]]; then
@@ -652,7 +646,7 @@ main() {
     phase='' paused='' laps='' undo_on_exit=false
     [[ ! -e $work/phase ]] || read -r phase source target token <"$work/phase"
     trap on_exit EXIT
-    trap 'exit 130' INT TERM HUP
+    trap 'exit 130' INT TERM HUP PIPE
     case $1:$phase in
         discard:*)
             discard

@@ -194,6 +194,46 @@ class MigrateTest {
     }
 
     @Test
+    void checkSaysWhatAnUpgradeWithTiupWouldInstall() throws IOException {
+        TiupHome home = new TiupHome(directory);
+        String archive = home.pack("toolkit.tar.gz", "0.5.0", "amd64");
+        String[] check = {"-u", url(0), "migrate", "check", "--package", archive, "--tiup", "tidb"};
+        home.expect(7, "has the members 10.0.1.11:2379, but not pd1", check);
+
+        // TiUP lists the second member by another address than the advertised one.
+        String[] first = url(0).replace("http://", "").split(":", 2);
+        String listed =
+                first[0]
+                        + "\n          client_port: "
+                        + first[1]
+                        + "\n        - host: other\n          advertise_client_addr: "
+                        + url(1);
+        Files.writeString(home.file("meta.yaml"), TiupHome.META.replace("10.0.1.11", listed));
+        home.expect(0, "pdctl tiup publish " + archive, check);
+        home.expect(0, "v0.5.0", "tiup", "publish", archive);
+        home.expect(0, "the move pins pd to v0.5.0", check);
+
+        // The setting counts once TiUP has sent it to every member.
+        for (String member : List.of(first[0] + "-" + first[1], "other-2379")) {
+            home.expect(0, "--skip-restart", check);
+            Files.writeString(
+                    home.file("config-cache/pd-" + member + ".toml"),
+                    "announced-version = \"v8.5.3\"\n");
+        }
+        home.expect(0, "announced-version is set, which", check);
+
+        serve("v1/members/elections", "[]");
+        home.expect(0, "safe only after the way back", check);
+        home.expect(0, "v0.5.0", "migrate", "pin", "tidb", archive, "pd-node");
+        home.expect(0, "the way back removes the pin of pd v0.5.0", check);
+        check[check.length - 1] = "typo";
+        home.expect(7, "cluster typo not found", check);
+        Cli elsewhere = Cli.run(check);
+        assertEquals(7, elsewhere.exit());
+        assertTrue(elsewhere.out().contains("tiup is not on the PATH"), elsewhere.out());
+    }
+
+    @Test
     void checkPassesAndNamesTheLossesOfEachDirection() {
         serve("v1/schedulers?status=paused", "['evict-leader-scheduler']");
         keys.add("/tidb/cdc/default/owner");

@@ -30,11 +30,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MigrationScriptTest {
     private static final String SETUP =
             """
-            mkdir -p tools running enabled h{1,2,3}/bin lib pd
+            mkdir -p tools running waiting enabled h{1,2,3}/bin lib pd
             ln -s "$(type -P true)" tools/sync
             echo pd-node >pd-server && tar -czf package.tar.gz pd-server
             echo pd-server | tee h{1,2,3}/bin/pd-server
             echo 0 >acknowledged
+            echo pd-server >pinned
             : >violations
             for n in 1 2 3; do
               mkdir -p pd/pd$n/member && echo pd-server 0 >pd/pd$n/member/data
@@ -72,7 +73,9 @@ class MigrationScriptTest {
                 step += 2) {
             String log = "failed by itself before step " + step + "\n" + output;
             assertEquals(0, run("test $(wc -l <calls) -ge " + step), log);
-            succeed("flock migrate.sh.state/lock true; rm -f running/*\n" + START_ANYTHING);
+            succeed(
+                    "flock migrate.sh.state/lock true; rm -f running/* waiting/*\n"
+                            + START_ANYTHING);
             // Both commands resume alike, so only every fifth step also pays for another move.
             boolean undone = run("grep -qsv ^stopping migrate.sh.state/phase") != 0;
             boolean move = command.equals("move") ^ undone ^ (step % 5 == 0);
@@ -178,9 +181,6 @@ class MigrationScriptTest {
                 Map.of(
                         "sed -i s/^tiup_cluster=tidb/tiup_cluster=typo/ migrate.sh",
                                 "cluster typo not found",
-                        "sed -i s/^tiup_cluster=tidb/tiup_cluster=other/ migrate.sh",
-                                "has the members elsewhere:2379",
-                        "sed -i '2i unset -f tiup' migrate.sh", "tiup is not on the PATH",
                         "touch unfit-h2", "pd2: the package does not run on this host"));
     }
 
@@ -210,20 +210,58 @@ class MigrationScriptTest {
         }
     }
 
-    @Test
-    void aFailureBeforeTheNewMembersStartIsUndoneAtOnce() throws Exception {
-        createWorld("systemd");
-        succeed("printf '#!/bin/sh\\nexit 1\\n' >tools/tar; chmod +x tools/tar");
-        assertEquals(1, run("bash migrate.sh move"), output);
-        assertTrue(output.contains("pd-server serves the cluster again"), output);
-        assertServing("pd-server", "after the failure");
+    @ParameterizedTest
+    @CsvSource({"systemd", "tiup"})
+    void aFailureBeforeTheNewMembersStartIsUndoneAtOnce(String deployment) throws Exception {
+        createWorld(deployment);
+        succeed("cp -a . ../initial");
+        String failingTar =
+                "printf '#!/bin/bash\\n[[ $* != *build* ]] && PATH=${PATH#*:} exec tar \"$@\"'"
+                        + " >tools/tar; chmod +x tools/tar";
+        for (String failure : List.of(failingTar, "touch unrestorable", "touch old-release")) {
+            assertEquals(1, run(failure + "; bash migrate.sh move"), output);
+            assertTrue(output.contains("pd-server serves the cluster again"), output);
+            assertServing("pd-server", failure);
+            succeed(RESET);
+        }
+    }
+
+    /** Unlike the interruptions above, these leave the processes on the hosts running. */
+    @ParameterizedTest
+    @CsvSource({"systemd", "tiup"})
+    void standbysThatOutliveAnInterruptedScriptAreStoppedOrUsed(String deployment)
+            throws Exception {
+        createWorld(deployment);
+        succeed("cp -a . ../initial");
+        Set<String> outcomes = new TreeSet<>();
+        for (int step = 1;
+                run("KILL_AT=" + step + " setsid -w bash migrate.sh move; exit $?") != 0;
+                step += 3) {
+            succeed("flock migrate.sh.state/lock true");
+            if (run("compgen -G 'waiting/*'") == 0) {
+                boolean undone = run("grep -qs ^stopping migrate.sh.state/phase") == 0;
+                String program = undone ? "pd-server" : "pd-node";
+                succeed("bash migrate.sh " + (undone ? "back" : "move"));
+                assertServing(program, "after step " + step);
+                outcomes.add(program);
+            }
+            succeed(RESET);
+        }
+        assertEquals(Set.of("pd-node", "pd-server"), outcomes);
     }
 
     private void assertServing(String program, String when) throws Exception {
         String log = output;
-        succeed("pdctl client; cat violations running/*; diff <(ls running) <(ls enabled)");
+        succeed(
+                "pdctl client; cat violations running/*; diff <(ls running) <(ls"
+                        + " enabled); ls waiting");
+
         assertEquals(
                 List.of(program, program, program), output.lines().toList(), when + "\n" + log);
+        // TiUP's upgrades must install the program that serves.
+        if (unit.equals("tiup")) {
+            assertEquals(program, Files.readString(world.resolve("pinned")).strip(), when);
+        }
     }
 
     private void createWorld(String deployment) throws Exception {
@@ -234,17 +272,17 @@ class MigrationScriptTest {
                         "cluster_id=7\npdctl_flags=()\ndeployment="
                                 + deployment
                                 + "\ntiup_cluster=tidb\ntiup_package=$WORLD/package.tar.gz\n");
-        StringBuilder topology = new StringBuilder();
+
         for (int n = 1; n <= 3; n++) {
             String url = PdServer.unusedUrl();
-            topology.append(url.replace("http://", "")).append(" pd 127.0.0.1\n");
+
             cluster.append(
                     "member pdN hN URL pN UNIT@pdN $WORLD/pd/pdN $WORLD/hN/bin\n"
                             .replace("UNIT", unit)
                             .replace("N", Integer.toString(n))
                             .replace("URL", url));
         }
-        Files.writeString(world.resolve("topology"), topology);
+
         Files.writeString(
                 world.resolve("migrate.sh"),
                 Files.readString(Path.of("src/main/resources/migrate.bash"))

@@ -44,9 +44,9 @@ final class ManPages {
                         + " configuration is validated before the data directory is touched,"
                         + " and all problems are reported together.");
         page.text(
-                "A data directory of pd-server or etcd is refused. pd-node keeps a"
-                        + " text file in member/wal of its own data directory, so that those"
-                        + " programs fail on it instead of bootstrapping a new cluster.");
+                "A data directory of pd-server or etcd is refused. pd-node keeps"
+                        + " text files under member/ in its own data directory, so that those"
+                        + " programs exit on it before they change anything.");
         page.section("OPTIONS");
         for (Group group : Group.values()) {
             page.line(".SS " + group.title());

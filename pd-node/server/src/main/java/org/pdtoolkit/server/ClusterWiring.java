@@ -178,6 +178,12 @@ final class ClusterWiring implements Wiring {
         return store == null ? "" : store.getAddress();
     }
 
+    /** Caches and stores the regions that a migration has carried over. */
+    void carry(List<Region> regions) {
+        regions.forEach(disk::put);
+        cluster.restore(regions);
+    }
+
     /** Returns the settings that have a TTL. */
     TemporarySettings temporarySettings() {
         return assembly.temporarySettings();

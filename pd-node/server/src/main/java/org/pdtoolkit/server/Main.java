@@ -14,6 +14,7 @@ import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.MemberRemovedException;
 import org.pdtoolkit.member.start.EtcdLayout;
+import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.server.observe.LogFileException;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.server.proxy.ProxyNode;
@@ -154,6 +155,7 @@ public final class Main {
      */
     private static AutoCloseable start(
             NodeConfig config, ServiceManager manager, ConfigReloader reloader) {
+        List<Region> carried = Standby.await(config.dataDir(), manager);
         EtcdLayout.refuseForeign(config.dataDir());
         boolean wanted = config.proxy().mode() != NodeConfig.ProxyMode.OFF;
         ProxyNode.Usage usage = ProxyNode.usage(config.dataDir());
@@ -183,7 +185,10 @@ public final class Main {
             waiting.run();
         }
         try {
-            return PdNode.start(config, context -> NodeWiring.of(context, reloader), Main::fatal);
+            return PdNode.start(
+                    config,
+                    context -> NodeWiring.of(context, reloader).carrying(carried),
+                    Main::fatal);
         } catch (ClusterFullException full) {
             boolean fallsBack =
                     usage == ProxyNode.Usage.NONE

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pdtoolkit.pdapi.http.member.ReloadEndpoints;
+import org.pdtoolkit.schedule.region.Region;
 
 /**
  * The {@link Wiring} of every feature area of the node, in start order.
@@ -63,6 +64,16 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
                         new ResourceGroupWiring(node, placement, cluster),
                         new MetaStorageWiring(placement, etcd.guardedKv()));
         return new NodeWiring(all, Optional.of(placement));
+    }
+
+    /** Gives the node the regions from a {@link Standby}, before it starts. */
+    NodeWiring carrying(List<Region> regions) {
+        for (Wiring part : all) {
+            if (part instanceof ClusterWiring cluster) {
+                cluster.carry(regions);
+            }
+        }
+        return this;
     }
 
     /** Collects one kind of handler, such as gRPC services, from every {@link Wiring}. */

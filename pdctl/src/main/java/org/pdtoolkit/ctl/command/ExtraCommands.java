@@ -13,6 +13,7 @@ import org.pdtoolkit.ctl.command.live.WaitCommand;
 import org.pdtoolkit.ctl.command.live.WatchCommand;
 import org.pdtoolkit.ctl.command.member.MemberNamesCommand;
 import org.pdtoolkit.ctl.command.migrate.MigrateCommand;
+import org.pdtoolkit.ctl.command.migrate.TiupCommand;
 import org.pdtoolkit.ctl.command.recover.RecoverCommand;
 import org.pdtoolkit.ctl.command.region.KeyCommand;
 import org.pdtoolkit.ctl.command.schedule.ExplainCommand;
@@ -30,6 +31,7 @@ final class ExtraCommands {
                     "doctor",
                     "recover",
                     "migrate",
+                    "tiup",
                     "context",
                     "explain",
                     "key",
@@ -61,6 +63,7 @@ final class ExtraCommands {
             case "doctor" -> DoctorCommand.node();
             case "recover" -> RecoverCommand.node();
             case "migrate" -> MigrateCommand.node();
+            case "tiup" -> TiupCommand.node();
             case "top" -> TopCommand.node();
             case "table" -> TableCommand.node();
             case "key" -> KeyCommand.node();

@@ -20,6 +20,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.DrainCheck;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
@@ -157,13 +158,23 @@ public final class StoreChanges {
         if (leaving.info().tiflash()) {
             return;
         }
+        // As in PD, the eviction of a slow store does not count, because it ends by itself.
+        String evictLeader = SchedulerType.EVICT_LEADER.text();
+        Map<?, ?> evicted =
+                state.schedulers().names().contains(evictLeader)
+                        ? (Map<?, ?>)
+                                state.schedulers().get(evictLeader).config().get("store-id-ranges")
+                        : Map.of();
         int others = 0;
         int leading = 0;
         for (org.pdtoolkit.schedule.store.Store store : state.cluster().stores().all()) {
             if (store.id() != id && store.up() && !store.info().tiflash()) {
                 others++;
                 leading +=
-                        store.leaderInPaused() || store.evicted() || store.inMaintenance() ? 0 : 1;
+                        evicted.containsKey(Long.toUnsignedString(store.id()))
+                                        || store.inMaintenance()
+                                ? 0
+                                : 1;
             }
         }
         long wanted = state.cluster().settings().count(Setting.MAX_REPLICAS);

@@ -17,12 +17,18 @@ import org.pdtoolkit.storage.support.StorageFormat;
  * makes TiKV panic.
  *
  * <p>pd-node refuses a directory with the files of PD or etcd. Its own directories hold a text file
- * in place of etcd's first WAL segment, which makes pd-server and etcd fail to start. tidb-operator
- * also looks for {@code member/wal} to tell a restart from a first start.
+ * in place of etcd's directory {@code member/snap}, which etcd creates before it opens any file, so
+ * pd-server and etcd exit without a change. A second text file takes the place of the first WAL
+ * segment, because tidb-operator looks for {@code member/wal} to tell a restart from a first start.
  */
 public final class EtcdLayout {
     private static final String WAL_DIRECTORY = "member/wal";
     private static final String MARKER = WAL_DIRECTORY + "/0000000000000000-0000000000000000.wal";
+    private static final String SNAPSHOTS = "member/snap";
+    private static final byte[] SNAPSHOTS_CONTENT =
+            ("This is a data directory of pd-node. This file makes pd-server and etcd exit"
+                            + " before they change anything here. Do not delete it.\n")
+                    .getBytes(StandardCharsets.US_ASCII);
     private static final byte[] MARKER_CONTENT =
             ("This is a data directory of pd-node. This file is not a WAL segment: it makes"
                             + " pd-server and etcd fail here instead of bootstrapping a new"
@@ -33,7 +39,7 @@ public final class EtcdLayout {
      * Files that identify a data directory of PD or etcd even if {@code --wal-dir} has placed the
      * WAL elsewhere.
      */
-    private static final List<String> FOREIGN = List.of("member/snap", "region-meta", "hot-region");
+    private static final List<String> FOREIGN = List.of("region-meta", "hot-region");
 
     /**
      * The file that identifies a placeholder of {@code pdctl migrate plan}'s script: a directory
@@ -76,7 +82,7 @@ public final class EtcdLayout {
      */
     public static void refuseForeign(Path dataDir) {
         refuseUnfinished(dataDir);
-        if (Files.exists(dataDir.resolve(PLACEHOLDER))) {
+        if (isPlaceholder(dataDir)) {
             throw new NodeStartException(
                     dataDir
                             + " is a placeholder of a migration and holds no data. Starting here"
@@ -101,11 +107,20 @@ public final class EtcdLayout {
         }
     }
 
+    /** Returns whether the directory is the placeholder of a migration. */
+    public static boolean isPlaceholder(Path dataDir) {
+        return Files.exists(dataDir.resolve(PLACEHOLDER));
+    }
+
     private static Optional<Path> foreignFile(Path dataDir) throws IOException {
         Optional<Path> found =
                 FOREIGN.stream().map(dataDir::resolve).filter(Files::exists).findFirst();
         if (found.isPresent()) {
             return found;
+        }
+        Path snapshots = dataDir.resolve(SNAPSHOTS);
+        if (Files.isDirectory(snapshots)) {
+            return Optional.of(snapshots);
         }
         for (Path segment : segments(dataDir)) {
             if (!isMarker(segment)) {
@@ -131,13 +146,41 @@ public final class EtcdLayout {
     }
 
     /**
-     * Writes a text file in place of etcd's first WAL segment, so that pd-server and etcd fail to
-     * start on this pd-node directory. Never overwrites a real WAL segment.
+     * Writes the files that make pd-server and etcd exit on this pd-node directory. Never replaces
+     * real data of those programs.
      */
     public static void mark(Path dataDir) throws IOException {
+        undoWalRepair(dataDir);
         if (segments(dataDir).isEmpty()) {
             DurableFiles.createDirectories(dataDir.resolve(WAL_DIRECTORY));
             DurableFiles.replace(dataDir.resolve(MARKER), MARKER_CONTENT);
         }
+        if (!Files.exists(dataDir.resolve(SNAPSHOTS))) {
+            DurableFiles.replace(dataDir.resolve(SNAPSHOTS), SNAPSHOTS_CONTENT);
+        }
+    }
+
+    /**
+     * Cleans up after pd-server on a directory that had only the false WAL segment. etcd truncates
+     * that segment, keeps a copy of it, and leaves preallocated segments and an empty database.
+     */
+    private static void undoWalRepair(Path dataDir) throws IOException {
+        Path marker = dataDir.resolve(MARKER);
+        Path copy = marker.resolveSibling(marker.getFileName() + ".broken");
+        if (!Files.isRegularFile(copy)
+                || !isMarker(copy)
+                || !segments(dataDir).equals(List.of(marker))
+                || Files.size(marker) > 0) {
+            return;
+        }
+        Path snapshots = dataDir.resolve(SNAPSHOTS);
+        Path aside = snapshots.resolveSibling("snap.unused");
+        // Renamed, because an etcd with --wal-dir may have used the directory before pd-node.
+        if (Files.isDirectory(snapshots) && !Files.exists(aside)) {
+            DurableFiles.rename(snapshots, aside);
+        }
+        Files.deleteIfExists(marker.resolveSibling("0.tmp"));
+        Files.deleteIfExists(marker.resolveSibling("1.tmp"));
+        DurableFiles.rename(copy, marker);
     }
 }

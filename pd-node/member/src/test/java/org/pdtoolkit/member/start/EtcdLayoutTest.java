@@ -72,4 +72,39 @@ class EtcdLayoutTest {
         EtcdLayout.mark(directory);
         assertEquals("theirs", Files.readString(segment));
     }
+
+    /** etcd creates the directory member/snap before it opens or repairs anything. */
+    @Test
+    void aDirectoryOfAnEarlierReleaseGetsAFileInPlaceOfEtcdsFirstDirectory() throws IOException {
+        EtcdLayout.mark(directory);
+        Files.delete(directory.resolve("member/snap"));
+        EtcdLayout.mark(directory);
+        assertTrue(Files.readString(directory.resolve("member/snap")).contains("pd-node"));
+        EtcdLayout.refuseForeign(directory);
+    }
+
+    @Test
+    void theLeftoversOfAStartOfPdServerAreCleanedUp() throws IOException {
+        EtcdLayout.mark(directory);
+        Files.delete(directory.resolve("member/snap"));
+        Path segment = directory.resolve(FIRST_SEGMENT);
+        Files.move(segment, directory.resolve(FIRST_SEGMENT + ".broken"));
+        Files.createFile(segment);
+        write("member/wal/0.tmp");
+        write("member/snap/db");
+
+        EtcdLayout.mark(directory);
+        assertEquals(1, segment.getParent().toFile().list().length);
+        assertTrue(Files.isRegularFile(directory.resolve("member/snap")));
+        EtcdLayout.refuseForeign(directory);
+    }
+
+    @Test
+    void aRealSegmentThatEtcdHasRepairedIsKept() throws IOException {
+        Path copy = write(FIRST_SEGMENT + ".broken");
+        Path database = write("member/snap/db");
+        Files.createFile(directory.resolve(FIRST_SEGMENT));
+        EtcdLayout.mark(directory);
+        assertTrue(Files.exists(copy) && Files.exists(database));
+    }
 }

@@ -1,6 +1,7 @@
 package org.pdtoolkit.tests.guides;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -47,19 +48,32 @@ class MigrateGuideTest {
                 --initial-cluster="$cluster" --config=conf/pd.toml
             """;
 
-    /** Does what {@code tiup cluster patch --offline} does on the hosts. */
+    /** Adds what {@code tiup cluster patch --offline} does on the hosts to pdctl's stand-in. */
     private static final String TIUP =
             """
             #!/usr/bin/env bash
             set -eu
-            if [[ $* == "cluster display tidb -R pd" ]]; then
-                sed -n 's|^client=.*//\\(.*\\) peer.*|\\1 pd|p' "$GUIDE_HOST"/home/deploy/*/member
-                exit
-            fi
-            test "$1 $2 $3 ${*:5}" = "cluster patch tidb -R pd --offline --overwrite --yes"
+            [[ $2 == patch ]] || exec bash '%s/pdctl/src/test/resources/migrate/tiup' "$@"
+            test "$3 ${*:5}" = "tidb -R pd --offline --overwrite --yes"
             for bin in "$GUIDE_HOST"/home/deploy/*/bin; do
                 tar --no-same-owner -zxf "$4" -C "$bin"
             done
+            """;
+
+    /** Creates a package that runs this checkout's pd-node, a mirror, and TiUP's topology. */
+    private static final String CONTROL_MACHINE =
+            """
+            PACKAGE=$PWD/pd-toolkit-0.5.0-tiup.tar.gz TIUP_HOME=$HOME/.tiup
+            META=$TIUP_HOME/storage/cluster/clusters/tidb/meta.yaml
+            install -D "$JAVA_HOME/bin/java" pd-toolkit-0.5.0-0123abcd/runtime/bin/java
+            cp "$(command -v pd-node)" pd-server
+            tar -czf "$PACKAGE" pd-toolkit-0.5.0-0123abcd pd-server
+            tiup mirror clone ~/mirror v8.5.3
+            tiup mirror set ~/mirror
+            mkdir -p "${META%/*}"
+            printf 'topology:\\n  pd_servers:\\n' >"$META"
+            grep -ho '^client=[^ ]*' deploy/*/member | tr / : |
+                awk -F: '{ print "  - host: " $4; print "    client_port: " $5 }' >>"$META"
             """;
 
     /** Copies the scripts, without the build that would replace the jars under test. */
@@ -121,7 +135,7 @@ class MigrateGuideTest {
             migration_lock=9
             each start_unit "$target" "$token"
             pdctl wait ready --members 3 --limit 4m
-            some '1 2' stop_unit "$target"
+            for n in 1 2; do on $n host_stop "$(unit_of $n "$target")"; done
             """;
 
     private final String pdServer = System.getenv().getOrDefault("PD_SERVER", "");
@@ -167,7 +181,8 @@ class MigrateGuideTest {
                     "timeout 60 deploy/pd1/bin/pd-server --data-dir pd-data/pd1"
                             + " --client-urls http://10.0.1.19:2379 --peer-urls"
                             + " http://10.0.1.19:2380";
-            moveAndGoBack(guide, load, stores, () -> assertRefusesToStart(oldMember, "wal"));
+            moveAndGoBack(
+                    guide, load, stores, () -> assertRefusesToStart(oldMember, "member/snap"));
             assertRefusesToStart("systemctl start pd-node@pd1", "placeholder of a migration");
         }
         guide.assertAllRan("Plan for TiUP");
@@ -209,14 +224,12 @@ class MigrateGuideTest {
     void movesWithTiupAndBackAfterInterruptions() {
         List<String> urls = startPd("pd-2%d79", 100);
         NodeProcess stores = startStores(urls);
-        host.install("tiup", TIUP);
-        host.run(
-                "cp \"$(command -v pd-node)\" pd-server && tar -czf"
-                        + " pd-toolkit-tiup.tar.gz pd-server");
+        host.install("tiup", TIUP.formatted(GuideHost.ROOT));
+        host.run(CONTROL_MACHINE);
         Guide guide = host.guide("migrate.md");
         guide.run("Plan for TiUP");
         try (MigrationLoad load = startLoad(urls)) {
-            // Copying pd3's new data fails, after all members have stopped and lost their data.
+            // Copying pd3's new data fails, after the followers have stopped.
             host.install(
                     "tar",
                     "#!/usr/bin/env bash\n[[ $* != *build/2* ]] && PATH=${PATH#*:} exec"
@@ -227,7 +240,8 @@ class MigrateGuideTest {
                     failed.output().contains("pd-server serves the cluster again"),
                     failed.output());
             host.run("rm \"$GUIDE_HOST/bin/tar\"");
-            moveAndGoBack(guide, load, stores, () -> {});
+            moveAndGoBack(guide, load, stores, () -> host.run("grep 'pd: v0.5.0' \"$META\""));
+            assertFalse(host.run("cat \"$META\"").contains("v0.5.0"));
         }
         guide.assertAllRan("Check the cluster", "Plan for systemd");
     }

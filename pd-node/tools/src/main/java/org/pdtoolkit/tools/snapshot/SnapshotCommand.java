@@ -14,7 +14,8 @@ import picocli.CommandLine.Command;
             SnapshotStatusCommand.class,
             SnapshotRestoreCommand.class,
             SnapshotConvertCommand.class,
-            CheckRecordsCommand.class
+            CheckRecordsCommand.class,
+            RestoreMembersCommand.class
         },
         footer = "Example: pd-node snapshot status backup.db")
 public final class SnapshotCommand extends ToolCommand {

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.migrate;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.CheckReport;
@@ -16,11 +17,13 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.text.Sizes;
 
 /** {@code migrate}: checks, plans and verifies a move between pd-server and pd-node. */
 public final class MigrateCommand {
     private static final String DEFAULT_HEAP = "2GiB";
+    private static final String PRIORITY = "leader_priority";
     private static final long POLL_MILLIS = 1_000;
 
     private MigrateCommand() {}
@@ -50,7 +53,9 @@ public final class MigrateCommand {
                                 .hidden())
                 .with(saveRegionsNode())
                 .with(loadRegionsNode())
-                .with(checkDiscardNode());
+                .with(checkDiscardNode())
+                .with(setPrioritiesNode())
+                .with(TiupCommand.pinNode());
     }
 
     private static CommandNode verifyNode() {
@@ -99,6 +104,38 @@ public final class MigrateCommand {
                 .hidden();
     }
 
+    private static CommandNode setPrioritiesNode() {
+        return CommandNode.command(
+                        "set-priorities",
+                        "Sets recorded leader priorities again, for the script from 'plan'.",
+                        MigrateCommand::setPriorities)
+                .argument("FILE", "the file from 'migrate record'")
+                .varargs("NAME", "the members to leave out")
+                .hidden();
+    }
+
+    /** Priorities are stored by member id, and a restore assigns new ids. */
+    private static void setPriorities(Invocation call) {
+        String file = UserFiles.expandHome(call, call.argument(0));
+        Object before = Json.field(Json.parse(JsonFile.read(file).text()), ClusterRecord.MEMBERS);
+        List<String> skipped = call.arguments().subList(1, call.arguments().size());
+        for (Object member : Json.list(new LiveCluster(call).get(Members.PATH), "members")) {
+            String name = Json.text(member, "name");
+            String priority = Json.text(Json.field(before, name), PRIORITY);
+            // A priority that has been set since the move wins.
+            if (!skipped.contains(name)
+                    && !priority.matches("0?")
+                    && Json.text(member, PRIORITY).matches("0?")) {
+                call.client()
+                        .post(
+                                "set the leader priority",
+                                Members.PATH + "/name/" + name,
+                                "{\"leader-priority\":" + priority + "}");
+            }
+        }
+        call.success(Map.of());
+    }
+
     private static long waitNanos(Invocation call) {
         return Poller.limit(call, Duration.ZERO).toNanos();
     }
@@ -112,11 +149,14 @@ public final class MigrateCommand {
                         "--heap",
                         "SIZE",
                         "the heap that pd-node will have, default " + DEFAULT_HEAP)
+                .option(MigrationScript.TIUP, "CLUSTER", "also check this cluster in TiUP")
+                .option(MigrationScript.PACKAGE, "FILE", "with --tiup, pd-toolkit's TiUP package")
                 .about(
                         "Changes nothing. If pd-node serves the cluster, checks the way back."
                                 + " Exits with 7 if the move is blocked, and with 0 if there are"
                                 + " only"
-                                + " warnings.")
+                                + " warnings. With --tiup, also reports what 'tiup"
+                                + " cluster upgrade' would install after the move.")
                 .example("pdctl migrate check", "pdctl migrate check --heap 8GiB");
     }
 
@@ -137,7 +177,7 @@ public final class MigrateCommand {
                                 + " interruption.")
                 .example(
                         "pdctl migrate plan --unit pd.service",
-                        "pdctl migrate plan --tiup tidb --package pd-toolkit-tiup.tar.gz");
+                        "pdctl migrate plan --tiup tidb --package pd-toolkit-0.5.0-tiup.tar.gz");
     }
 
     private static void check(Invocation call) {
@@ -146,6 +186,12 @@ public final class MigrateCommand {
             throw CtlException.usage(
                     "invalid --heap '" + heap + "': expected a size in MiB or GiB",
                     "for example: --heap 8GiB");
+        }
+        if ((call.option(MigrationScript.TIUP) == null)
+                != (call.option(MigrationScript.PACKAGE) == null)) {
+            throw CtlException.usage(
+                    "--tiup and --package must be used together",
+                    "for example: pdctl migrate check --tiup tidb --package FILE");
         }
         CheckReport report =
                 new MigrationChecks(call, new LiveCluster(call)).run(Sizes.bytes(heap));

@@ -45,9 +45,13 @@ final class MigrationChecks {
     private final ShellCommands shell;
     private final CheckReport report = new CheckReport("migrate check");
 
+    /** Null without {@code --tiup}. */
+    private final TiupChecks tiup;
+
     MigrationChecks(Invocation call, LiveCluster cluster) {
         this.cluster = cluster;
         this.shell = new ShellCommands(call);
+        this.tiup = call.option(MigrationScript.TIUP) == null ? null : new TiupChecks(call, report);
     }
 
     CheckReport run(double heapBytes) {
@@ -63,6 +67,9 @@ final class MigrationChecks {
         check("stores", this::stores, "no store is being removed");
         check("routes", this::routes, Routes.COMPLETE);
         check("features", this::features, "no feature is in use that cannot be moved");
+        if (tiup != null) {
+            check("tiup", () -> tiup.members(cluster), "TiUP's cluster has these members");
+        }
         if (back) {
             check("gc-hold", this::gcHold, "the GC safe point is not withheld");
             check("timestamps", this::timestamps, "timestamps are not ahead of the clock");
@@ -72,6 +79,10 @@ final class MigrationChecks {
             check("records", this::records, "pd-node can load every stored record");
             check("size", () -> size(heapBytes), "");
             check("version", this::version, "");
+        }
+        if (tiup != null) {
+            check("upgrades", () -> tiup.upgrades(back), "");
+        } else if (!back) {
             check("upgrades", this::upgrades, "the members do not run from TiUP's directories");
         }
         check("losses", () -> losses(back), "");
@@ -256,7 +267,9 @@ final class MigrationChecks {
         String version = cluster.version().isEmpty() ? "TiDB's version" : cluster.version();
         boolean automatic = !cluster.version().isEmpty() && !isTiup();
         String text = "TiDB Lightning 8 rejects pd-node unless announced-version is set";
-        if (automatic) {
+        if (tiup != null && tiup.announcesVersion()) {
+            report.ok("version", "announced-version is set, which TiDB Lightning 8 needs");
+        } else if (automatic) {
             report.ok("version", text + "; the script from 'plan --unit' sets it to " + version);
         } else {
             report.warning(
@@ -266,7 +279,8 @@ final class MigrationChecks {
                             + version
                             + (isTiup()
                                     ? " under server_configs.pd with 'tiup cluster edit-config',"
-                                            + " and run 'tiup cluster reload' with -R pd"
+                                            + " and run 'tiup cluster reload' with -R"
+                                            + " pd --skip-restart"
                                     : " in /etc/pd-node/NAME.toml, which 'rehearse' writes"));
         }
     }
@@ -275,10 +289,9 @@ final class MigrationChecks {
         if (isTiup()) {
             report.warning(
                     "upgrades",
-                    "if TiUP manages this cluster: 'tiup cluster upgrade' reinstalls pd-server,"
-                            + " which cannot start on pd-node's data",
-                    "for a rolling upgrade, run 'migrate.sh back', upgrade, and run 'migrate.sh"
-                            + " move'; or upgrade offline and patch again");
+                    "if TiUP manages this cluster: 'tiup cluster upgrade' keeps pd-node"
+                            + " only if your mirror has pd-toolkit, so that the move can pin it",
+                    "run 'pdctl tiup publish', and repeat this check with --tiup and --package");
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.pdtoolkit.ctl.cli.AtomicFile;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.RegionScan;
@@ -59,8 +60,9 @@ final class RegionFile {
                         .with(4, CALLER_COMPONENT);
         KeyRanges routed = new KeyRanges();
         long count = 0;
-        try (DataOutputStream out =
-                new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(path)))) {
+        try (AtomicFile file = new AtomicFile(path.toAbsolutePath())) {
+            file.open();
+            DataOutputStream out = new DataOutputStream(new BufferedOutputStream(file.stream()));
             out.write(SIGNATURE);
             String from = null;
             String reached = cluster.find("/pd/api/v1/stores") == null ? KeyRanges.END : "";
@@ -84,6 +86,9 @@ final class RegionFile {
                     out,
                     Json.compact(Map.of("routed", routed.bounds()))
                             .getBytes(StandardCharsets.UTF_8));
+            out.flush();
+            file.sync();
+            file.commit();
         }
         return count;
     }

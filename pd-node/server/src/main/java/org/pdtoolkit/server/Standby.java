@@ -1,0 +1,109 @@
+package org.pdtoolkit.server;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.cluster.region.RegionHeartbeatDecoder;
+import org.pdtoolkit.member.start.EtcdLayout;
+import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionValidator;
+import org.pdtoolkit.server.systemd.ServiceManager;
+import org.pdtoolkit.storage.support.Directories;
+import org.pdtoolkit.storage.support.DurableFiles;
+import org.pdtoolkit.storage.support.StorageFormat;
+
+/**
+ * Lets a member start before a migration has its data (ADR 0027). The migration script puts the
+ * previous cluster's regions into the placeholder that stands for the data directory. The member
+ * reads them, and waits with closed ports until the script has turned the placeholder into data.
+ */
+final class Standby {
+    /** The file from {@code pdctl migrate save-regions}. Its presence asks for the standby. */
+    static final String REGIONS = "STANDBY";
+
+    /** An empty directory that asks for a warm-up. The script waits until it is gone. */
+    static final String WARM_UP = "WARM-UP";
+
+    private static final Logger LOG = LogManager.getLogger(Standby.class);
+    private static final byte[] SIGNATURE = "pdctl regions 1\n".getBytes(StandardCharsets.US_ASCII);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private Standby() {}
+
+    /**
+     * Waits for the data if the script has asked for a standby, and returns the carried regions.
+     *
+     * @throws NodeStartException if the standby ends without data
+     */
+    static List<Region> await(Path dataDir, ServiceManager manager) {
+        Path file = dataDir.resolve(REGIONS);
+        if (!Files.exists(file)) {
+            return List.of();
+        }
+        LOG.info("standing by until the migration script provides the data: data-dir={}", dataDir);
+        manager.waiting("waiting for the data of a migration");
+        List<Region> regions = read(file);
+        try {
+            Path scratch = dataDir.resolve(WARM_UP);
+            if (Files.isDirectory(scratch)) {
+                TrialCluster.warmUp(scratch, regions);
+                Directories.deleteAll(scratch);
+            }
+            while (EtcdLayout.isPlaceholder(dataDir) && Files.exists(file)) {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+            // Without this check, a directory that has been moved away would bootstrap a cluster.
+            if (EtcdLayout.isPlaceholder(dataDir) || StorageFormat.of(dataDir).isEmpty()) {
+                throw new NodeStartException(
+                        dataDir
+                                + " has received no data from the migration. Run the script from"
+                                + " 'pdctl migrate plan' again");
+            }
+            // The script's last rename must be durable before this member acknowledges anything.
+            DurableFiles.syncDirectory(dataDir);
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw new NodeStartException("cannot use the data directory " + dataDir + ": " + e, e);
+        }
+        LOG.info("the migration has provided the data: regions={}", regions.size());
+        return regions;
+    }
+
+    /** Returns no regions if the file is unreadable, because pdctl then uploads them. */
+    private static List<Region> read(Path file) {
+        List<Region> regions = new ArrayList<>();
+        RegionHeartbeatDecoder decoder = new RegionHeartbeatDecoder();
+        try (DataInputStream in =
+                new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+            if (!Arrays.equals(in.readNBytes(SIGNATURE.length), SIGNATURE)) {
+                throw new IOException("it was not written by 'pdctl migrate save-regions'");
+            }
+            for (int length = in.readInt(); length != 0; length = in.readInt()) {
+                byte[] heartbeat = in.readNBytes(Math.max(0, length));
+                if (heartbeat.length != length) {
+                    throw new IOException("it is truncated");
+                }
+                decoder.read(heartbeat);
+                Region region = decoder.region(null);
+                if (decoder.carried() && RegionValidator.problem(region) == null) {
+                    regions.add(region);
+                }
+            }
+            return regions;
+        } catch (IOException e) {
+            LOG.warn("ignoring the regions in {}: {}", file, e.toString());
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.server.systemd.ServiceManager;
+import org.pdtoolkit.storage.support.StorageFormat;
+import org.pdtoolkit.tests.support.Await;
+
+class StandbyTest {
+    private Path data;
+
+    @BeforeEach
+    void createPlaceholder(@TempDir Path directory) throws IOException {
+        data = Files.createDirectory(directory.resolve("data"));
+        Files.createFile(data.resolve("MIGRATION"));
+        Files.writeString(data.resolve(Standby.REGIONS), "pdctl regions 1\n\0\0\0\7cut");
+    }
+
+    private FutureTask<List<Region>> standBy() {
+        FutureTask<List<Region>> result =
+                new FutureTask<>(() -> Standby.await(data, ServiceManager.of(Map.of())));
+        Thread thread = new Thread(result);
+        thread.start();
+        Await.until("the standby", () -> thread.getState() == Thread.State.TIMED_WAITING);
+        return result;
+    }
+
+    @Test
+    void aStandbyWaitsUntilThePlaceholderIsDataEvenIfItsRegionsAreDamaged() throws Exception {
+        new StorageFormat("file", 2).write(data);
+        FutureTask<List<Region>> regions = standBy();
+        assertFalse(regions.isDone());
+        Files.delete(data.resolve("MIGRATION"));
+        assertEquals(List.of(), regions.get(Await.SECONDS, TimeUnit.SECONDS));
+        assertFalse(Files.exists(data.resolve(Standby.REGIONS)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "MIGRATION", Standby.REGIONS})
+    void aStandbyThatGetsNoDataNeverStartsAMember(String moved) throws IOException {
+        FutureTask<List<Region>> regions = standBy();
+        Files.move(data.resolve(moved), data.resolveSibling("aside"));
+        ExecutionException failure =
+                assertThrows(
+                        ExecutionException.class,
+                        () -> regions.get(Await.SECONDS, TimeUnit.SECONDS));
+        assertTrue(failure.getCause() instanceof NodeStartException, failure.toString());
+    }
+}
