@@ -130,4 +130,70 @@ class GcLagTest {
         assertFalse(table.contains(Long.toString(hoursAgo(216))), table);
         assertTrue(run("service-gc-safepoint").contains(Long.toString(hoursAgo(216))));
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1,  10, 10,  5,   ok,      as with a long tidb_gc_life_time",
+        "30, 10, 10,  5,   ok,      advanced 5m",
+        "1,  10, 0,   5,   ok,      is 3d old",
+        "1,  720, 720, 600, ok,     advanced 10h",
+        "72, 10, 10,  5,   warning, the service ticdc holds GC back",
+        "1,  1,  10,  5,   warning, no barrier holds it back",
+        "1,  10, 10,  200, warning, no barrier holds it back"
+    })
+    void anOldSafePointIsFineWhileItKeepsPace(
+            long serviceHours,
+            long stepMinutes,
+            long intervalMinutes,
+            long minutesAgo,
+            String verdict,
+            String phrase) {
+        unified(72, 72, serviceHours, 900);
+        long advanced = now.minusSeconds(60 * minutesAgo).toEpochMilli();
+        pd.get(
+                "v1/gc/progress",
+                Json.compact(
+                        List.of(
+                                Map.of(
+                                        "keyspace_id",
+                                        4_294_967_295L,
+                                        "safe_point",
+                                        hoursAgo(72),
+                                        "advanced_at_ms",
+                                        advanced,
+                                        "previous_safe_point",
+                                        hoursAgo(72) - ((stepMinutes * 60_000) << 18),
+                                        "previous_advanced_at_ms",
+                                        intervalMinutes == 0
+                                                ? 0
+                                                : advanced - intervalMinutes * 60_000))));
+        String found = findings();
+        assertTrue(found.startsWith("gc\t" + verdict) && found.contains(phrase), found);
+    }
+
+    @Test
+    void theServerOfAnOldTransactionIsNamedByItsAddress() {
+        unified(30, 30, 1, 900);
+        pd.on(
+                "Range",
+                call -> {
+                    String key = call.request().text(1);
+                    call.reply(
+                            proto(
+                                    2,
+                                    key.equals("/tidb/server/info/uuid")
+                                            ? proto(
+                                                    1,
+                                                    key,
+                                                    5,
+                                                    "{\"ip\":\"10.0.0.7\",\"listening_port\":4000}")
+                                            : proto(
+                                                    1,
+                                                    key + "uuid",
+                                                    5,
+                                                    Long.toString(hoursAgo(30)))));
+                });
+        String found = findings();
+        assertTrue(found.contains("the TiDB server 10.0.0.7:4000 has run for 1d6h"), found);
+    }
 }

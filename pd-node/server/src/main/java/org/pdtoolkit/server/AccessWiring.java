@@ -11,6 +11,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.cluster.access.RolePolicy;
 import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
+import org.pdtoolkit.cluster.access.TidbCallers;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.RoleKeys;
 import org.pdtoolkit.net.auth.TokenService;
@@ -68,6 +69,7 @@ final class AccessWiring implements Wiring {
         audit =
                 new Audit(
                         log,
+                        new TidbCallers(placement.store()),
                         node.config().name(),
                         SystemClock.INSTANCE::wallMillis,
                         retry.timer(),

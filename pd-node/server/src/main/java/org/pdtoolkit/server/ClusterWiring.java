@@ -259,7 +259,7 @@ final class ClusterWiring implements Wiring {
                 new NodeInfo(
                         node.config().name(),
                         node.config().announcedVersion(),
-                        PlacementWiring.NO_BUILD,
+                        BuildId.CURRENT,
                         PlacementWiring.NO_BUILD,
                         SystemClock.INSTANCE.wallMillis() / 1_000);
         return List.of(

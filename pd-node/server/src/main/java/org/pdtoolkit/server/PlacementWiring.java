@@ -58,8 +58,8 @@ final class PlacementWiring implements Wiring {
     private static final int STEP_DOWN_SECONDS = 2;
 
     /**
-     * The placeholder that PD reports for an unknown Git commit or build time. pd-node always
-     * reports it, because its builds are reproducible and record neither.
+     * The placeholder that PD reports for an unknown Git commit or build time. pd-node's builds are
+     * reproducible and record neither; see {@link BuildId}.
      */
     static final String NO_BUILD = "None";
 
@@ -111,7 +111,7 @@ final class PlacementWiring implements Wiring {
                 PlacementWiring::memberIdOf,
                 deployPath(),
                 config.announcedVersion(),
-                NO_BUILD,
+                BuildId.CURRENT,
                 config.localTso(),
                 config.zone(),
                 new SecureRandom()::nextLong);

@@ -22,7 +22,7 @@ public final class AuditEvents {
     private static final String IDS = "\"?[:=] ?\\[?([\\d, ]+)";
 
     /** Matches store ids in a request's target or body, or in the name of a changed field. */
-    private static final Pattern STORES =
+    static final Pattern STORES =
             Pattern.compile(
                     "(?:/store/|/delete/|-leader-scheduler-|store-limit\\.)(\\d+)"
                             + "|(?:store[_-]ids?|stores)"
@@ -40,6 +40,20 @@ public final class AuditEvents {
                 .filter(name -> !name.isEmpty())
                 .findFirst()
                 .orElse("");
+    }
+
+    /** Like {@link #who}, but names the TiDB server or the kind of tool that sent the request. */
+    public static String actor(Object record) {
+        String who = who(record);
+        boolean anonymous = who.equals(Json.text(record, "address"));
+        String tidb = Json.text(record, "tidb").replace(",", " or ");
+        if (!tidb.isEmpty()) {
+            return "TiDB " + tidb + (anonymous ? "" : " as " + who);
+        }
+        // TiDB, BR and Lightning use the default name of PD's Go client.
+        return anonymous && Json.text(record, "program").startsWith("pd-http-client")
+                ? "TiDB or a TiDB tool at " + who
+                : who;
     }
 
     /** Returns the name of an RPC, or an HTTP method and the path below the API's prefix. */
@@ -108,6 +122,9 @@ public final class AuditEvents {
         fields.put("request", request(record));
         fields.put("result", result(record));
         fields.put("changes", Json.list(record, "changes"));
+        if (!Json.text(record, "tidb").isEmpty()) {
+            fields.put("tidb", Json.text(record, "tidb"));
+        }
         StringBuilder subject = new StringBuilder(Json.text(record, "target"));
         subject.append('\n').append(Json.text(record, "body"));
         String prefix = fieldPrefix(record);
@@ -121,7 +138,7 @@ public final class AuditEvents {
                 Json.text(record, "member"),
                 ids(REGIONS, subject),
                 ids(STORES, subject),
-                List.of(),
+                Json.list(record, "ranges").stream().map(TimelineEvent::range).toList(),
                 fields,
                 0);
     }
@@ -144,8 +161,17 @@ public final class AuditEvents {
         }
         String result = result(record);
         String body = cut(Json.text(record, "body").replaceAll("\\s+", " "), BODY_CHARS_MAX);
+        ChangeSentences sentences = new ChangeSentences(record);
+        String action = result.equals("ok") ? sentences.sentence() : "";
+        if (action.isEmpty() && !shown.isEmpty()) {
+            String subject = sentences.subject();
+            action =
+                    "changed "
+                            + (subject.isEmpty() ? "" : subject + ": ")
+                            + String.join(", ", shown);
+        }
         List<String> remarks = new ArrayList<>();
-        if (!shown.isEmpty()) {
+        if (!action.isEmpty()) {
             remarks.add(request(record));
         } else if (all.size() == 1 && isShortValue(Json.field(all.get(0), "before"))) {
             remarks.add(change(all.get(0)));
@@ -153,14 +179,14 @@ public final class AuditEvents {
         if (!result.equals("ok")) {
             remarks.add(result.matches("[45]\\d\\d") ? "failed with " + result : result);
         }
-        remarks.add(Json.text(record, "note"));
+        // The note is about the list of fields, which a summary replaces.
+        remarks.add(Json.text(record, "summary").isEmpty() ? Json.text(record, "note") : "");
         remarks.add(intact(record) ? "" : "ALTERED");
         remarks.add("audit " + Json.text(record, "number"));
         remarks.removeIf(String::isEmpty);
-        return who(record)
-                + (shown.isEmpty()
-                        ? " sent " + (request(record) + " " + body).strip()
-                        : " changed " + String.join(", ", shown))
+        return actor(record)
+                + " "
+                + (action.isEmpty() ? "sent " + (request(record) + " " + body).strip() : action)
                 + " ("
                 + String.join(", ", remarks)
                 + ")";

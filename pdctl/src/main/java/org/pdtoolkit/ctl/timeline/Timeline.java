@@ -289,7 +289,7 @@ public final class Timeline {
             }
             return;
         }
-        List<TimelineEvent> changes = new ArrayList<>();
+        List<Object> readable = new ArrayList<>();
         Instant later = now;
         for (Object record : records) {
             Optional<Instant> time = AuditEvents.time(record);
@@ -304,11 +304,20 @@ public final class Timeline {
             }
             later = time.get();
             if (!AuditEvents.isDeniedAuditRead(record)) {
-                changes.add(AuditEvents.event(record, later));
+                readable.add(record);
+            }
+        }
+        Collections.reverse(readable);
+        IdleRequests idle = new IdleRequests();
+        List<TimelineEvent> changes = new ArrayList<>();
+        for (Object record : readable) {
+            Instant time = AuditEvents.time(record).orElseThrow();
+            if (!idle.isIdle(record, time)) {
+                changes.add(AuditEvents.event(record, time));
             }
         }
         // A request precedes its effects in the same millisecond.
-        Collections.reverse(changes);
+
         events.addAll(0, changes);
         if (records.size() >= AUDIT_KEPT_MAX) {
             String reason = "only the last 2,000 audited changes are kept";

@@ -74,7 +74,7 @@ public record TimelineEvent(
                 JsonNumbers.unsigned(json, "count"));
     }
 
-    private static KeyRange range(Object json) {
+    static KeyRange range(Object json) {
         return new KeyRange(
                 Json.text(json, "region_id"),
                 Json.text(json, "start_key"),

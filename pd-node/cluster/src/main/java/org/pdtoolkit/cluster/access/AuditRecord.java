@@ -2,7 +2,9 @@ package org.pdtoolkit.cluster.access;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
@@ -12,9 +14,27 @@ import org.pdtoolkit.wire.JsonTree;
  *     it runs
  * @param result the beginning of the response body
  * @param note why this record is incomplete, or the number of denials that were skipped before it
+ * @param tidb see {@link TidbCallers#find}
  */
 public record AuditRecord(
-        Request request, long status, String result, List<FieldChange> changes, String note) {
+        Request request,
+        long status,
+        String result,
+        List<FieldChange> changes,
+        String note,
+        ChangeSummary summary,
+        String tidb) {
+    /** Creates a record without a summary or a TiDB server. */
+    public AuditRecord(
+            Request request, long status, String result, List<FieldChange> changes, String note) {
+        this(request, status, result, changes, note, ChangeSummary.NONE, "");
+    }
+
+    /** Returns a copy that names the caller's TiDB servers. */
+    public AuditRecord withTidb(String servers) {
+        return new AuditRecord(request, status, result, changes, note, summary, servers);
+    }
+
     /**
      * The audited request and its caller.
      *
@@ -75,6 +95,9 @@ public record AuditRecord(
         }
         json.put("certificate", request.certificate());
         json.put("address", request.address());
+        if (!tidb.isEmpty()) {
+            json.put("tidb", tidb);
+        }
         json.put("via", request.via());
         json.put("method", request.method());
         json.put("target", request.target());
@@ -82,7 +105,18 @@ public record AuditRecord(
         json.put("status", status);
         json.put("result", result);
         json.put("changes", changes.stream().map(FieldChange::toJson).toList());
+        if (!summary.text().isEmpty()) {
+            json.put("summary", summary.text());
+            json.put("ranges", summary.ranges().stream().map(AuditRecord::toJson).toList());
+        }
         json.put("note", note);
+        return json;
+    }
+
+    private static Map<String, Object> toJson(KeySpan span) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("start_key", span.start().toHex().toUpperCase(Locale.ROOT));
+        json.put("end_key", span.end().toHex().toUpperCase(Locale.ROOT));
         return json;
     }
 }

@@ -2,8 +2,10 @@ package org.pdtoolkit.cluster.gc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -35,6 +37,7 @@ public final class SafePoints {
     private final GcStore store;
     private final KeyspaceDirectory keyspaces;
     private final LongSupplier wallMillis;
+    private final Map<Long, GcProgress> progress = new ConcurrentSkipListMap<>();
 
     /**
      * The GC state of a keyspace or of the shared {@link GcScope} of unified GC.
@@ -170,10 +173,31 @@ public final class SafePoints {
     }
 
     public CompletableFuture<GcRules.Advance> advanceGcSafePoint(long keyspaceId, long target) {
-        return change(
-                advanceableScope(keyspaceId),
-                BarrierSelection.NONE,
-                s -> GcRules.advanceGcSafePoint(s, target));
+        GcScope scope = advanceableScope(keyspaceId);
+        return change(scope, BarrierSelection.NONE, s -> GcRules.advanceGcSafePoint(s, target))
+                .thenApply(advance -> recordProgress(scope, advance));
+    }
+
+    private GcRules.Advance recordProgress(GcScope scope, GcRules.Advance advance) {
+        if (advance.reached() != advance.before()) {
+            progress.compute(
+                    scope.keyspaceId(),
+                    (id, last) ->
+                            new GcProgress(
+                                    id,
+                                    advance.reached(),
+                                    nowMillis(),
+                                    advance.before(),
+                                    last != null && last.safePoint() == advance.before()
+                                            ? last.advancedMillis()
+                                            : 0));
+        }
+        return advance;
+    }
+
+    /** Returns the latest advance of each scope. A later leader may have advanced it further. */
+    public List<GcProgress> progress() {
+        return List.copyOf(progress.values());
     }
 
     /**
@@ -184,14 +208,15 @@ public final class SafePoints {
     public CompletableFuture<GcRules.Advance> raiseGcSafePoint(long keyspaceId, long target) {
         GcScope scope = advanceableScope(keyspaceId);
         return store.change(
-                scope,
-                BarrierSelection.NONE,
-                (s, view) -> {
-                    if (Long.compareUnsigned(target, s.gcSafePoint()) <= 0) {
-                        state(view, scope, false).requireNotHeld();
-                    }
-                    return mapRuleException(() -> GcRules.raiseGcSafePoint(s, target));
-                });
+                        scope,
+                        BarrierSelection.NONE,
+                        (s, view) -> {
+                            if (Long.compareUnsigned(target, s.gcSafePoint()) <= 0) {
+                                state(view, scope, false).requireNotHeld();
+                            }
+                            return mapRuleException(() -> GcRules.raiseGcSafePoint(s, target));
+                        })
+                .thenApply(advance -> recordProgress(scope, advance));
     }
 
     /**

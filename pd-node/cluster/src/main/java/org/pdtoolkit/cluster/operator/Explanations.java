@@ -15,6 +15,7 @@ import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.LabelPurpose;
 import org.pdtoolkit.schedule.scheduler.Diagnosis;
 import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.store.Priority;
@@ -91,6 +92,9 @@ public final class Explanations {
                                         checker,
                                         regionId == id ? 0 : regionId,
                                         storeId);
+                        if (reason == Reason.REGION_LABEL_REJECT) {
+                            text += pausePurpose(state, region);
+                        }
                         remarks.add(Finding.remark(checker, text, storeId));
                     }
                 };
@@ -107,6 +111,20 @@ public final class Explanations {
             findings.add(Finding.remark("checkers", "would create: " + summary(operator), 0));
         }
         return List.copyOf(findings);
+    }
+
+    private static String pausePurpose(Scheduling state, Region region) {
+        return state.cluster().labels().rulesAt(region).stream()
+                .filter(rule -> !rule.value("schedule").isEmpty())
+                .findFirst()
+                .map(
+                        rule ->
+                                (", set by the label rule "
+                                                + rule.id()
+                                                + " "
+                                                + LabelPurpose.of(rule))
+                                        .strip())
+                .orElse("");
     }
 
     /**

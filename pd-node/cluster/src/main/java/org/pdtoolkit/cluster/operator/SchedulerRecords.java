@@ -33,6 +33,9 @@ public final class SchedulerRecords implements RecordReader {
      */
     static final int RECORD_BYTES_MAX = 1 << 20;
 
+    /** The size for balance-range, where one job of TiDB's may exceed {@link #RECORD_BYTES_MAX}. */
+    private static final int JOBS_BYTES_MAX = 6 << 20;
+
     private final EvictionLog evictions = new EvictionLog();
     private final SchedulerValidator validator = new SchedulerValidator();
 
@@ -117,11 +120,13 @@ public final class SchedulerRecords implements RecordReader {
 
     private static void checkSize(String name, Map<String, Object> config) {
         int bytes = JsonTree.encode(config).size();
-        if (bytes > RECORD_BYTES_MAX) {
+        int bytesMax =
+                name.equals(SchedulerType.BALANCE_RANGE.text()) ? JOBS_BYTES_MAX : RECORD_BYTES_MAX;
+        if (bytes > bytesMax) {
             throw new ApiException(
                     RequestErrors.SCHEDULER_FIELD,
                     "the configuration of %s would take %d bytes, but the limit is %d"
-                            .formatted(name, bytes, RECORD_BYTES_MAX));
+                            .formatted(name, bytes, bytesMax));
         }
     }
 

@@ -16,6 +16,8 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.RuleOwner;
+import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment;
@@ -137,7 +139,7 @@ final class TargetDiagnosis {
                                     + " that %s allows already has one",
                             wanted,
                             policy())
-                    .blocks(step("add a store"));
+                    .blocks(step("add a store" + RuleOwner.alternative(rule)));
         }
         String replicas = rule.count() == 1 ? "1 replica" : rule.count() + " replicas";
         if (ruled && !rule.constraints().isEmpty()) {
@@ -153,7 +155,10 @@ final class TargetDiagnosis {
                             replicas,
                             labels,
                             left)
-                    .blocks(step("add or label such a store, or change the rule"));
+                    .blocks(
+                            step(
+                                    "add or label such a store, or "
+                                            + RuleOwner.remedy(rule, "change the rule")));
         }
         return finding(
                         Cause.TOO_FEW_STORES,
@@ -161,7 +166,14 @@ final class TargetDiagnosis {
                         policy(),
                         replicas,
                         left)
-                .blocks(step("add a store, or lower the replica count"));
+                .blocks(step("add a store, or " + RuleOwner.remedy(rule, fewerReplicas())));
+    }
+
+    /** max-replicas changes only the default rule. */
+    private String fewerReplicas() {
+        return !ruled || rule.key().equals(RuleSet.DEFAULT_RULE)
+                ? "lower the replica count"
+                : "lower the replica count in that rule";
     }
 
     private static String text(LabelConstraint constraint) {
@@ -184,7 +196,11 @@ final class TargetDiagnosis {
                                     stores,
                                     rule.isolationLevel(),
                                     ruled ? policy() : "the replication settings")
-                            .blocks(step("add a store in an unused " + rule.isolationLevel()));
+                            .blocks(
+                                    step(
+                                            "add a store in an unused "
+                                                    + rule.isolationLevel()
+                                                    + RuleOwner.alternative(rule)));
             case STORE_LOW_SPACE ->
                     finding(Cause.LOW_SPACE, "%s", why)
                             .blocks(step("free disk space on " + stores + ", or add a store"));

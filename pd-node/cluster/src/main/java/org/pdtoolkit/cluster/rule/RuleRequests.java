@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.pdtoolkit.cluster.access.ChangeSummary;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ReplicationRows;
 import org.pdtoolkit.placement.Change;
@@ -73,11 +74,11 @@ public final class RuleRequests {
      * Adds or replaces rules. If the default rule is among them, {@code max-replicas} is set to its
      * count.
      */
-    public CompletableFuture<Void> set(List<RuleInput> rules) {
+    public CompletableFuture<ChangeSummary.Source> set(List<RuleInput> rules) {
         return cluster.change(state -> planSet(enabled(state), rules));
     }
 
-    private Change<Void> planSet(Cluster current, List<RuleInput> inputs) {
+    private Change<ChangeSummary.Source> planSet(Cluster current, List<RuleInput> inputs) {
         List<Rule> rules = validate(current, inputs, "");
         long before = current.settings().count(Setting.MAX_REPLICAS);
         long after = before;
@@ -91,11 +92,11 @@ public final class RuleRequests {
         }
         RuleChange change = RuleRecords.change(current);
         rules.forEach(change::set);
-        return plan(change, writes);
+        return plan(current, change, writes);
     }
 
     /** Applies the operations in order. */
-    public CompletableFuture<Void> batch(List<Operation> operations) {
+    public CompletableFuture<ChangeSummary.Source> batch(List<Operation> operations) {
         return edit((current, change) -> operations.forEach(one -> apply(current, change, one)));
     }
 
@@ -111,16 +112,16 @@ public final class RuleRequests {
         }
     }
 
-    public CompletableFuture<Void> delete(String groupId, String id) {
+    public CompletableFuture<ChangeSummary.Source> delete(String groupId, String id) {
         return edit((current, change) -> change.delete(groupId, id));
     }
 
-    public CompletableFuture<Void> setGroup(RuleGroup group) {
+    public CompletableFuture<ChangeSummary.Source> setGroup(RuleGroup group) {
         return edit((current, change) -> change.setGroup(group));
     }
 
     /** Deletes the settings of a group but keeps its rules. */
-    public CompletableFuture<Void> deleteGroup(String id) {
+    public CompletableFuture<ChangeSummary.Source> deleteGroup(String id) {
         return edit((current, change) -> change.deleteGroup(id));
     }
 
@@ -129,7 +130,8 @@ public final class RuleRequests {
      *
      * @param replaceAll whether all other groups and their rules are deleted
      */
-    public CompletableFuture<Void> setBundles(List<Bundle> bundles, boolean replaceAll) {
+    public CompletableFuture<ChangeSummary.Source> setBundles(
+            List<Bundle> bundles, boolean replaceAll) {
         return edit(
                 (current, change) -> {
                     if (replaceAll) {
@@ -143,7 +145,7 @@ public final class RuleRequests {
     }
 
     /** Deletes a group and its rules. */
-    public CompletableFuture<Void> deleteBundle(String groupId) {
+    public CompletableFuture<ChangeSummary.Source> deleteBundle(String groupId) {
         return edit((current, change) -> change.deleteBundle(groupId));
     }
 
@@ -152,23 +154,29 @@ public final class RuleRequests {
      *
      * @param pattern tests a group id; it runs on the "regions" thread, so its cost must be bounded
      */
-    public CompletableFuture<Void> deleteBundles(Predicate<String> pattern) {
+    public CompletableFuture<ChangeSummary.Source> deleteBundles(Predicate<String> pattern) {
         return edit((current, change) -> change.deleteBundles(pattern));
     }
 
-    private CompletableFuture<Void> edit(BiConsumer<Cluster, RuleChange> edit) {
+    private CompletableFuture<ChangeSummary.Source> edit(BiConsumer<Cluster, RuleChange> edit) {
         return cluster.change(
                 state -> {
                     Cluster current = enabled(state);
                     RuleChange change = RuleRecords.change(current);
                     edit.accept(current, change);
-                    return plan(change, new Change.Writes());
+                    return plan(current, change, new Change.Writes());
                 });
     }
 
-    private Change<Void> plan(RuleChange change, Change.Writes writes) {
-        RuleRecords.write(change.build(unixMillis.getAsLong() / 1_000), cluster.records(), writes);
-        return writes.returning(null);
+    private Change<ChangeSummary.Source> plan(
+            Cluster current, RuleChange change, Change.Writes writes) {
+        RuleSet before = current.rules();
+        RuleSet after = change.build(unixMillis.getAsLong() / 1_000);
+        RuleRecords.write(after, cluster.records(), writes);
+        boolean repairs =
+                !current.failures().invalidRecords().isEmpty()
+                        && !writes.returning(null).writes().isEmpty();
+        return writes.returning(() -> RuleSummary.of(before, after, repairs));
     }
 
     private static List<Rule> validate(Cluster current, List<RuleInput> inputs, String groupId) {

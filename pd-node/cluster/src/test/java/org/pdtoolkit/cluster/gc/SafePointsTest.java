@@ -330,4 +330,25 @@ class SafePointsTest {
                 services.update(SHARED, Bytes.utf8(id), ts, ttl).join();
         return smallest.service() + " " + smallest.ts();
     }
+
+    @Test
+    void progressHasTheLastTwoAdvances() {
+        long[] now = {1_000};
+        SafePoints timed = new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> now[0]);
+        timed.advanceTxnSafePoint(SHARED, 90).join();
+        timed.advanceGcSafePoint(SHARED, 10).join();
+        now[0] = 2_000;
+        timed.raiseGcSafePoint(SHARED, 20).join();
+        now[0] = 3_000;
+        timed.raiseGcSafePoint(SHARED, 20).join();
+        assertEquals(
+                List.of(new GcProgress(GcScope.NO_KEYSPACE, 20, 2_000, 10, 1_000)),
+                timed.progress());
+
+        // Another leader has served the round in between.
+        safePoints.advanceGcSafePoint(SHARED, 30).join();
+        timed.advanceGcSafePoint(SHARED, 40).join();
+        assertEquals(
+                List.of(new GcProgress(GcScope.NO_KEYSPACE, 40, 3_000, 30, 0)), timed.progress());
+    }
 }

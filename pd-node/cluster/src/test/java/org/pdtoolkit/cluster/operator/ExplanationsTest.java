@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.operator.Finding.Cause;
@@ -399,5 +400,31 @@ class ExplanationsTest {
         long began = cluster.unixMillis() - 31 * MINUTE;
         state.maintenance().set(4, new Maintenance(began, began + 600 * MINUTE, "admin", 0));
         assertMoves(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+        TiDB_DDL_154 | table_rule_154_0 | change the placement policy of table 154 in SQL
+        TiDB_GLOBAL  | tidb_global_0    | ALTER RANGE global
+        TiDB_META    | tidb_meta_0      | ALTER RANGE meta
+        tiflash      | table-154-r      | SET TIFLASH REPLICA
+        pd           | restore-t154     | stop the online restore of table 154
+        reports      | copy             | rule
+        """)
+    void theAdviceForARuleNamesItsOwner(String group, String id, String advice) {
+        Rule plain = Rule.of(group, id, Rule.Role.LEARNER, 5);
+        region(100, "1 2 3 4L");
+        for (Rule rule : List.of(plain, plain.withConstraints(LabelConstraint.in("zone", "z9")))) {
+            cluster.rules(cluster.rules().change().set(rule).build(0));
+            Finding finding =
+                    explanations.ofRegion(100).join().stream()
+                            .filter(Finding::blocking)
+                            .findFirst()
+                            .orElseThrow();
+            assertTrue(finding.nextStep().contains(advice), finding::toString);
+        }
     }
 }

@@ -91,7 +91,9 @@ final class BodyLimiter extends ChannelDuplexHandler {
 
     private RequestRefusedException tooLarge() {
         return RequestRefusedException.tooLarge(
-                "the body exceeds the limit of " + bytesMax + " bytes. Split the request");
+                "the body exceeds the limit of "
+                        + bytesMax
+                        + " bytes. Split the request or raise -Xmx");
     }
 
     @Override

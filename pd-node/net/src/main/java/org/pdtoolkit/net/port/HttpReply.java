@@ -18,16 +18,26 @@ import org.pdtoolkit.wire.ErrorRow;
  * @param stream a chunked body. The port subscribes once, requests a chunk whenever the connection
  *     is writable, and cancels if the client disconnects. An error closes the connection without
  *     the final chunk, so the client sees a truncated body
+ * @param attachment a value for the filters around the endpoint, which is not sent
  */
 public record HttpReply(
         int status,
         List<HttpField> fields,
         byte[] body,
-        Optional<Flow.Publisher<List<ByteBuffer>>> stream) {
+        Optional<Flow.Publisher<List<ByteBuffer>>> stream,
+        Optional<Object> attachment) {
     private static final byte[] NOTHING = {};
 
     public HttpReply {
         fields = List.copyOf(fields);
+    }
+
+    public HttpReply(
+            int status,
+            List<HttpField> fields,
+            byte[] body,
+            Optional<Flow.Publisher<List<ByteBuffer>>> stream) {
+        this(status, fields, body, stream, Optional.empty());
     }
 
     public HttpReply(int status, List<HttpField> fields, byte[] body) {
@@ -57,7 +67,11 @@ public record HttpReply(
     public HttpReply with(String name, String value) {
         List<HttpField> more = new ArrayList<>(fields);
         more.add(new HttpField(name, value));
-        return new HttpReply(status, more, body, stream);
+        return new HttpReply(status, more, body, stream, attachment);
+    }
+
+    public HttpReply withAttachment(Object value) {
+        return new HttpReply(status, fields, body, stream, Optional.of(value));
     }
 
     /** Returns a copy with the code and hint of a catalogue error in its headers. */

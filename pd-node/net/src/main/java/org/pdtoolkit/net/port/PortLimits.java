@@ -35,7 +35,8 @@ public record PortLimits(
 
     /**
      * Returns the default limits, as documented in LIMITS.md. Messages may be as large as in PD if
-     * the heap allows it.
+     * the heap allows it. Only the heap limits an HTTP body, because TiDB sends the rules of all
+     * tables that share a placement policy in one request.
      */
     public static PortLimits defaults() {
         return new PortLimits(
@@ -44,7 +45,7 @@ public record PortLimits(
                 Duration.ofSeconds(30),
                 Duration.ofMinutes(3),
                 64 << 10,
-                16 * MIB,
+                (int) Math.min(1_024 * MIB, RequestBudget.PROCESS.requestBytesMax()),
                 (int) Math.min(150 * MIB + (512 << 10), RequestBudget.PROCESS.requestBytesMax()),
                 1_000,
                 Duration.ofSeconds(2),

@@ -19,6 +19,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.pdtoolkit.cluster.access.AuditRecord;
 import org.pdtoolkit.cluster.access.AuditRecord.FieldChange;
+import org.pdtoolkit.cluster.access.ChangeSummary;
+import org.pdtoolkit.cluster.access.TidbCallers;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.VerifiedCaller;
@@ -33,7 +35,8 @@ import org.pdtoolkit.wire.JsonTree;
  *
  * <p>To find the changes, this class reads the resource that a request modifies (its
  * <i>subject</i>) before and after the request. The route names the resource's GET endpoint under
- * {@code changes} in {@code endpoints.txt}.
+ * {@code changes} in {@code endpoints.txt}. An endpoint may also attach a {@link
+ * ChangeSummary.Source} to its response.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -69,6 +72,7 @@ public final class Audit {
             new BackgroundPool("large-body", 2, Integer.MAX_VALUE);
 
     private final AuditLog log;
+    private final TidbCallers callers;
     private final String member;
     private final LongSupplier wallMillis;
     private final Executor executor;
@@ -87,12 +91,14 @@ public final class Audit {
      */
     public Audit(
             AuditLog log,
+            TidbCallers callers,
             String member,
             LongSupplier wallMillis,
             Executor executor,
             long waitMillis) {
         this.waitMillis = waitMillis;
         this.log = log;
+        this.callers = callers;
         this.member = member;
         this.wallMillis = wallMillis;
         this.executor = executor;
@@ -174,8 +180,32 @@ public final class Audit {
                     reply.body().length > RESPONSE_BYTES_MAX
                             ? beginning(reply.body())
                             : text(JsonDiff.parsed(reply.body()));
+            if (reply.attachment().orElse(null) instanceof ChangeSummary.Source source) {
+                return CompletableFuture.supplyAsync(source::summarize, LARGE_BODIES.executor())
+                        .thenCompose(summary -> finish(reply.status(), result, summary));
+            }
             return readSubject()
                     .thenCompose(after -> store(reply.status(), result, changes(after)));
+        }
+
+        /**
+         * Records a request whose endpoint knows its exact effect. One without any effect is only
+         * logged: TiDB sends several for each dropped table, and they would displace real changes.
+         */
+        private CompletionStage<Void> finish(long status, String result, ChangeSummary summary) {
+            if (summary.text().isEmpty()) {
+                AuditLog.logOnly(
+                        new AuditRecord(request, status, result, List.of(), "changed nothing"));
+                return CompletableFuture.completedFuture(null);
+            }
+            return readSubject()
+                    .thenApply(this::changes)
+                    .thenCompose(
+                            changes ->
+                                    append(
+                                            new AuditRecord(
+                                                    request, status, result, changes, note, summary,
+                                                    "")));
         }
 
         private CompletionStage<Void> store(long status, String result, List<FieldChange> changes) {
@@ -291,9 +321,14 @@ public final class Audit {
             String result,
             List<FieldChange> changes,
             String note) {
-        AuditRecord record =
-                new AuditRecord(request, status, cut(result, TEXT_CHARS_MAX), changes, note);
-        return log.append(record).completeOnTimeout(null, waitMillis, TimeUnit.MILLISECONDS);
+        return append(new AuditRecord(request, status, cut(result, TEXT_CHARS_MAX), changes, note));
+    }
+
+    private CompletableFuture<Void> append(AuditRecord record) {
+        return callers.find(record.request())
+                .completeOnTimeout("", waitMillis, TimeUnit.MILLISECONDS)
+                .thenCompose(tidb -> log.append(record.withTidb(tidb)))
+                .completeOnTimeout(null, waitMillis, TimeUnit.MILLISECONDS);
     }
 
     AuditRecord.Request describe(HttpCall call, String body) {

@@ -56,8 +56,7 @@ public final class AuditLog {
      * @return a future that completes when the record is stored or dropped; it never fails
      */
     synchronized CompletableFuture<Void> append(AuditRecord record) {
-        Map<String, Object> json = redacted(record.toJson(), Redaction.current());
-        LOG.info("audit: {}", JsonTree.encode(json).toUtf8());
+        logOnly(record);
         if (!store.hasSpace(record) || !limiter.tryAcquire(nanos.getAsLong())) {
             missed.incrementAndGet();
             return CompletableFuture.completedFuture(null);
@@ -82,6 +81,13 @@ public final class AuditLog {
         return last.copy();
     }
 
+    /** Writes a record to this member's log. */
+    static void logOnly(AuditRecord record) {
+        LOG.info(
+                "audit: {}",
+                JsonTree.encode(redacted(record.toJson(), Redaction.current())).toUtf8());
+    }
+
     private static CompletableFuture<Optional<Boolean>> attempt(AuditStore.Append append) {
         return append.attempt().thenApply(stored -> stored ? Optional.of(true) : Optional.empty());
     }
@@ -92,7 +98,7 @@ public final class AuditLog {
             return record;
         }
         Map<String, Object> redacted = new LinkedHashMap<>(record);
-        for (String field : List.of("target", "body", "result", "changes")) {
+        for (String field : List.of("target", "body", "result", "changes", "summary", "ranges")) {
             redacted.computeIfPresent(
                     field,
                     (name, value) ->

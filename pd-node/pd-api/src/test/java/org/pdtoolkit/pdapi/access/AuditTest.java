@@ -23,9 +23,13 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.access.AuditRecord;
 import org.pdtoolkit.cluster.access.AuditStore;
+import org.pdtoolkit.cluster.access.ChangeSummary;
+import org.pdtoolkit.cluster.access.TidbCallers;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
@@ -38,6 +42,7 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.pdapi.http.access.AuditEndpoints;
+import org.pdtoolkit.schedule.region.KeySpan;
 
 /** Tests auditing against the real key-value store, held in memory. */
 class AuditTest {
@@ -48,7 +53,7 @@ class AuditTest {
     private final AtomicLong nanos = new AtomicLong();
     private final AuditStore stored = new AuditStore(kv, kv::key, timer);
     private final AuditLog log = on(kv);
-    private final Audit audit = new Audit(log, "pd1", () -> 0, timer, 1_000);
+    private final Audit audit = new Audit(log, new TidbCallers(kv), "pd1", () -> 0, timer, 1_000);
     private final AtomicInteger reads = new AtomicInteger();
     private volatile CompletionStage<HttpReply> subject;
 
@@ -241,5 +246,45 @@ class AuditTest {
                             .replace("balance-range-scheduler", "{}");
             assertTrue(ApiRoute.of("GET", ApiRoute.expand(path, name -> "{}")).isPresent(), path);
         }
+    }
+
+    private static CompletionStage<HttpReply> summarized(ChangeSummary summary) {
+        ChangeSummary.Source source = () -> summary;
+        return response("done").thenApply(reply -> reply.withAttachment(source));
+    }
+
+    @Test
+    void aSummaryIsStoredAndARequestWithoutEffectIsNot() {
+        subject = response("x".repeat(300_000));
+        assertEquals(200, post("", () -> summarized(ChangeSummary.NONE)));
+        post("", () -> summarized(ChangeSummary.of(List.of("added a rule"), List.of(KeySpan.ALL))));
+        assertEquals(List.of("added a rule"), column("summary"));
+        assertEquals(List.of(List.of(Map.of("start_key", "", "end_key", ""))), column("ranges"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+        pd-http-client | 10.0.0.5        | 10.0.0.5:4000,10.0.0.5:4001
+        pd-http-client | 0:0:0:0:0:0:0:1 | [::1]:4000
+        pd-http-client | 10.0.0.6        | ''
+        pdctl          | 10.0.0.5        | ''
+        """)
+    void aLiveTidbServerOnTheCallersHostIsFound(String program, String address, String servers) {
+        for (String key :
+                List.of(
+                        "10.0.0.5:4000/ttl",
+                        "10.0.0.5:4001/ttl",
+                        "10.0.0.50:4000/ttl",
+                        "10.0.0.6:4000/info",
+                        "[::1]:4000/ttl")) {
+            kv.with("/topology/tidb/" + key, "1");
+        }
+        AuditRecord.Request request =
+                new AuditRecord.Request(
+                        "t", "m", "", program, "", "", "", address, "", "POST", "/x", "");
+        assertEquals(servers, new TidbCallers(kv).find(request).join());
     }
 }

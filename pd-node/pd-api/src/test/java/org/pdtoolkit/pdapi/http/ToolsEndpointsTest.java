@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
+import org.pdtoolkit.cluster.access.TidbCallers;
 import org.pdtoolkit.cluster.maintenance.AllocatorReset;
 import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
 import org.pdtoolkit.cluster.maintenance.RestoreMarkers;
@@ -98,7 +99,7 @@ class ToolsEndpointsTest {
         new ServiceMiddlewareEndpoints(
                         placement,
                         guard,
-                        new Audit(log, "pd1", () -> NOW, timer, 1_000),
+                        new Audit(log, new TidbCallers(kv), "pd1", () -> NOW, timer, 1_000),
                         "GetRegion"::equals,
                         metrics)
                 .addTo(router);

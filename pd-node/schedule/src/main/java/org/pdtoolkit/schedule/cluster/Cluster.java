@@ -12,6 +12,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.schedule.rule.RegionLabels;
 import org.pdtoolkit.schedule.rule.RuleSet;
+import org.pdtoolkit.schedule.rule.Spans;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreLimits;
@@ -134,7 +135,7 @@ public final class Cluster {
 
     /** Excludes key ranges from normal balancing, because they are balanced separately. */
     public void reserve(List<KeySpan> spans) {
-        reserved = List.copyOf(spans);
+        reserved = Spans.union(spans);
     }
 
     /**
@@ -142,11 +143,9 @@ public final class Cluster {
      * balancing.
      */
     public List<KeySpan> unreserved(List<KeySpan> spans) {
-        List<KeySpan> left = spans;
-        for (KeySpan taken : reserved) {
-            left = left.stream().flatMap(span -> span.minus(taken).stream()).toList();
-        }
-        return left;
+        return reserved.isEmpty()
+                ? spans
+                : spans.stream().flatMap(span -> Spans.minus(span, reserved).stream()).toList();
     }
 
     /** Returns the thresholds at which stores split regions automatically. */

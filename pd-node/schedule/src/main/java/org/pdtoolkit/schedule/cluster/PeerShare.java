@@ -1,6 +1,6 @@
 package org.pdtoolkit.schedule.cluster;
 
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.option.Setting;
@@ -10,15 +10,16 @@ import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Computes how many peers of a key range a store would hold if they were evenly distributed under
- * the placement rules. An instance caches each range's rules and regions, so it is valid for only
- * one scheduler run.
+ * Computes how many peers of some key ranges a store would hold if they were evenly distributed
+ * under the placement rules. An instance caches the ranges' rules and regions, so it is valid for
+ * only one scheduler run.
  */
 public final class PeerShare {
     private final Cluster cluster;
     private final StoreWeights.ByRule weights;
     private final Part part;
-    private final Map<KeySpan, Map<Rule, Double>> demands = new HashMap<>();
+    private final Map<Rule, Double> demand = new LinkedHashMap<>();
+    private long regions;
 
     /**
      * Creates a calculator for one scheduler run.
@@ -27,22 +28,23 @@ public final class PeerShare {
      * @param part the peers to count: {@code LEADER} for leaders, {@code LEARNER} for learners, or
      *     {@code FOLLOWER} for all peers regardless of role
      */
-    public PeerShare(Cluster cluster, List<Store> stores, Part part) {
+    public PeerShare(Cluster cluster, List<Store> stores, Part part, List<KeySpan> spans) {
         this.cluster = cluster;
         this.weights = new StoreWeights.ByRule(cluster, stores);
         this.part = part;
+        for (KeySpan span : spans) {
+            regions += cluster.regions().count(span);
+            RuleDemand.of(cluster.rules(), span, cluster.regions()::count)
+                    .forEach((rule, count) -> demand.merge(rule, count, Double::sum));
+        }
     }
 
-    public double of(Store store, KeySpan span) {
+    public double of(Store store) {
         if (!cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)) {
-            return cluster.regions().count(span) * perRegion(store, weights.withoutRules());
+            return regions * perRegion(store, weights.withoutRules());
         }
-        Map<Rule, Double> regions =
-                demands.computeIfAbsent(
-                        span,
-                        keys -> RuleDemand.of(cluster.rules(), keys, cluster.regions()::count));
         double share = 0;
-        for (Map.Entry<Rule, Double> kind : regions.entrySet()) {
+        for (Map.Entry<Rule, Double> kind : demand.entrySet()) {
             Rule rule = kind.getKey();
             if (counts(rule) && rule.allows(store)) {
                 share += kind.getValue() * perRegion(store, weights.of(rule));

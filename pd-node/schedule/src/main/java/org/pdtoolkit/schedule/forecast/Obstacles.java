@@ -23,6 +23,7 @@ import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.RegionFit.RuleFit;
 import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.RuleOwner;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -201,8 +202,9 @@ final class Obstacles {
             case TOO_FEW_STORES -> tooFewStores(rule);
             case ISOLATION ->
                     ("isolation-level (%s) of %s forbids two replicas in one %1$s, and no store in"
-                                    + " an unused %1$s is left; add one first")
-                            .formatted(rule.isolationLevel(), policy(rule));
+                                            + " an unused %1$s is left; add one first")
+                                    .formatted(rule.isolationLevel(), policy(rule))
+                            + RuleOwner.alternative(rule);
             case LOW_SPACE ->
                     "the disk usage of %s %s above low-space-ratio (%s); free space or add a store"
                             .formatted(
@@ -226,7 +228,8 @@ final class Obstacles {
         if (matching >= rule.count()) {
             return policy(rule)
                     + " cannot be satisfied: every store that matches it already has a peer of the"
-                    + " region; add a store";
+                    + " region; add a store"
+                    + RuleOwner.alternative(rule);
         }
         String labels =
                 rule.constraints().stream()
@@ -239,7 +242,8 @@ final class Obstacles {
                 + (labels.isEmpty() ? "" : " (" + labels + ")")
                 + " is "
                 + matching
-                + "; add a store, or lower the count";
+                + "; add a store, or "
+                + RuleOwner.remedy(rule, "lower the count");
     }
 
     private static String text(LabelConstraint constraint) {

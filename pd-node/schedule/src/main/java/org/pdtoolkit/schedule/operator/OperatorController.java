@@ -13,6 +13,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.Spans;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -458,10 +459,16 @@ public final class OperatorController {
      * Like {@link #influence(long)}, but for all stores and only for regions inside {@code span}.
      */
     public Influence influence(KeySpan span) {
+        return influence(List.of(span));
+    }
+
+    /** Like {@link #influence(KeySpan)}, for the regions within the union of several ranges. */
+    public Influence influence(List<KeySpan> spans) {
+        List<KeySpan> union = Spans.union(spans);
         Influence sum = new Influence();
         for (Operator operator : running.values()) {
             Region region = cluster.regions().get(operator.regionId());
-            if (region != null && span.covers(region.span())) {
+            if (region != null && Spans.minus(region.span(), union).isEmpty()) {
                 sum.add(operator.unfinishedInfluence(region));
             }
         }

@@ -82,7 +82,8 @@ public final class StoreRegions {
         writtenKeysPerSecond += sign * flow.perSecond(flow.writtenKeys());
     }
 
-    private static boolean isPart(Part part, Region region, Peer peer) {
+    /** Returns whether a peer of the region is in the category. */
+    public static boolean isPart(Part part, Region region, Peer peer) {
         boolean leads = region.leader() != null && region.leader().id() == peer.id();
         return switch (part) {
             case LEADER -> leads && !peer.isLearner();

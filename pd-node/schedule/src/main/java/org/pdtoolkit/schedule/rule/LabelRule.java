@@ -38,7 +38,7 @@ public record LabelRule(String id, long index, List<Label> labels, List<KeySpan>
     }
 
     /** Returns the value of a label; empty if the rule does not have it. */
-    String value(String key) {
+    public String value(String key) {
         for (Label label : labels) {
             if (label.key.equals(key)) {
                 return label.value;

@@ -247,6 +247,11 @@ public final class RegionLabels {
         return labels;
     }
 
+    /** Returns the rules whose ranges contain the start of the region, highest priority first. */
+    public List<LabelRule> rulesAt(Region region) {
+        return ranges.at(region.span().start()).stream().map(Range::rule).toList();
+    }
+
     /** Returns the value of a label, or an empty string if the region does not have it. */
     public String value(Region region, String key) {
         SpanIndex<Range> index = byLabel.get(key);

@@ -27,6 +27,20 @@ final class BalanceRange implements Scheduler {
      */
     static final int JOBS_MAX = 256;
 
+    /** Ended jobs are also dropped to keep the stored list below this size. */
+    private static final long JOBS_BYTES_MAX = 4 << 20;
+
+    /** The most characters that the arguments in the scheduler list may have. */
+    private static final int LISTED_CHARS_MAX = 4_096;
+
+    /**
+     * A round visits every range of its job. A job with many ranges therefore gets a round only
+     * after one millisecond per this many ranges, and creates several operators in it.
+     */
+    private static final int RANGES_PER_MILLI = 16;
+
+    private static final int RANGES_PER_OPERATOR = 128;
+
     /** How long a finished or cancelled job stays in the job list. */
     private static final long KEPT_MILLIS = 7 * 24 * 3_600_000L;
 
@@ -36,6 +50,12 @@ final class BalanceRange implements Scheduler {
 
     /** The jobs in id order, which is also the order in which they run. */
     private List<RangeJob> jobs;
+
+    /** The jobs that {@link #config} was built from. It is polled, and may take megabytes. */
+    private List<RangeJob> configured;
+
+    private Map<String, Object> config;
+    private long nextRoundAt;
 
     BalanceRange(Cluster cluster, OperatorController operators, Map<String, Object> config) {
         this.cluster = cluster;
@@ -59,7 +79,27 @@ final class BalanceRange implements Scheduler {
         input.put("timeout", arguments.get(2));
         input.put("alias", arguments.get(3));
         List<String> keys = arguments.subList(4, arguments.size());
-        return config(List.of(RangeJob.of(0, input, Ranges.ofArguments(keys), unixMillis)));
+        return config(
+                List.of(
+                        RangeJob.of(
+                                0,
+                                input,
+                                Ranges.ofArguments(keys, RangeJob.RANGES_MAX),
+                                unixMillis)));
+    }
+
+    /**
+     * Returns the arguments for the scheduler list, which is a part of the settings. Large ones are
+     * replaced, because the stored configuration holds the job and takes precedence.
+     */
+    static List<String> listed(List<String> arguments) {
+        if (arguments.stream().mapToInt(String::length).sum() <= LISTED_CHARS_MAX) {
+            return arguments;
+        }
+        List<String> shortened = new ArrayList<>(arguments.subList(0, 3));
+        shortened.add(arguments.get(3).substring(0, Math.min(arguments.get(3).length(), 256)));
+        shortened.addAll(arguments.subList(4, Math.min(arguments.size(), 6)));
+        return shortened;
     }
 
     private static Map<String, Object> config(List<RangeJob> jobs) {
@@ -92,8 +132,12 @@ final class BalanceRange implements Scheduler {
     public List<Operator> schedule(DiagnosisListener trail) {
         RangeJob job = current();
         cluster.reserve(job == null ? List.of() : job.spans());
-        if (job == null) {
+        if (job == null || cluster.now() < nextRoundAt) {
             return List.of();
+        }
+        int operatorsMax = 1 + job.spans().size() / RANGES_PER_OPERATOR;
+        if (operatorsMax > 1) {
+            nextRoundAt = cluster.now() + job.spans().size() / RANGES_PER_MILLI;
         }
         RangeBalancer range =
                 new RangeBalancer(cluster, operators, job, budget, new SkipRecorder(trail, name()));
@@ -101,7 +145,7 @@ final class BalanceRange implements Scheduler {
             replace(job, Status.FINISHED);
             return List.of();
         }
-        return range.round();
+        return range.round(operatorsMax);
     }
 
     /**
@@ -139,7 +183,11 @@ final class BalanceRange implements Scheduler {
 
     @Override
     public Map<String, Object> config() {
-        return config(jobs);
+        if (!jobs.equals(configured)) {
+            configured = List.copyOf(jobs);
+            config = config(jobs);
+        }
+        return config;
     }
 
     @Override
@@ -160,23 +208,33 @@ final class BalanceRange implements Scheduler {
      */
     ConfigUpdate withJob(Map<String, Object> input, List<String> keys) {
         long id = jobs.isEmpty() ? 1 : jobs.get(jobs.size() - 1).id() + 1;
-        RangeJob job = RangeJob.of(id, input, Ranges.ofArguments(keys), cluster.unixMillis());
+        RangeJob job =
+                RangeJob.of(
+                        id,
+                        input,
+                        Ranges.ofArguments(keys, RangeJob.RANGES_MAX),
+                        cluster.unixMillis());
         if (jobs.stream().anyMatch(old -> !old.ended() && old.alias().equals(job.alias()))) {
             throw SchedulerRequestException.invalid("job already exists");
         }
         List<RangeJob> more = new ArrayList<>(jobs);
         more.add(job);
-        if (more.size() > JOBS_MAX) {
+        while (more.size() > JOBS_MAX || storedBytes(more) > JOBS_BYTES_MAX) {
             Optional<RangeJob> oldest = more.stream().filter(RangeJob::ended).findFirst();
             if (oldest.isEmpty()) {
                 throw SchedulerRequestException.invalid(
-                        JOBS_MAX
-                                + " balance-range jobs are pending, which is the limit; cancel"
-                                + " one or retry later");
+                        (more.size() > JOBS_MAX
+                                        ? JOBS_MAX + " balance-range jobs are pending"
+                                        : "the pending balance-range jobs would exceed 4 MiB")
+                                + ", which is the limit; cancel one or retry later");
             }
             more.remove(oldest.get());
         }
         return new ConfigUpdate(config(more), null);
+    }
+
+    private static long storedBytes(List<RangeJob> jobs) {
+        return jobs.stream().mapToLong(RangeJob::storedBytes).sum();
     }
 
     /** Returns the configuration with the given job cancelled. */

@@ -43,13 +43,17 @@ final class ConfigValues {
      * long.
      */
     static String name(String setting, String name) {
-        if (name.length() > NAME_LENGTH_MAX) {
+        return name(setting, name, NAME_LENGTH_MAX);
+    }
+
+    static String name(String setting, String name, int lengthMax) {
+        if (name.length() > lengthMax) {
             throw SchedulerRequestException.invalid(
                     setting
                             + " has "
                             + name.length()
                             + " characters, expected at most "
-                            + NAME_LENGTH_MAX);
+                            + lengthMax);
         }
         return name;
     }

@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.scheduler;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -65,15 +66,15 @@ final class RangeBalancer {
         regions = new RegionPicker(cluster, operators);
         leaders = job.rule().part == Part.LEADER;
         List<Store> usable = cluster.stores().all().stream().filter(this::usable).toList();
-        PeerShare share = new PeerShare(cluster, usable, job.rule().part);
-        Influence running = new Influence();
-        job.spans().forEach(span -> running.add(operators.influence(span)));
+        PeerShare share = new PeerShare(cluster, usable, job.rule().part, job.spans());
+        Influence running = operators.influence(job.spans());
+        job.spans().forEach(span -> count(span, usable));
         for (Store store : usable) {
-            double peers = job.spans().stream().mapToDouble(span -> share.of(store, span)).sum();
+            double peers = share.of(store);
             if (peers > 0) {
                 stores.add(store);
                 expected.put(store.id(), peers);
-                counts.put(store.id(), count(store.id()));
+                counts.putIfAbsent(store.id(), 0);
                 StoreInfluence change = running.on(store.id());
                 moving.put(store.id(), leaders ? change.leaders() : change.regions());
             }
@@ -89,16 +90,29 @@ final class RangeBalancer {
                 && StoreFilter.checkPermanent(cluster, store, Role.REGION_TARGET) == null;
     }
 
-    private int count(long storeId) {
-        StoreRegions held = cluster.regions().onStore(storeId);
-        int count = 0;
-        for (KeySpan span : job.spans()) {
-            count += held.count(job.rule().part, span);
-            if (job.rule().part == Part.FOLLOWER) {
-                count += held.count(Part.LEADER, span) + held.count(Part.LEARNER, span);
+    /** Adds the peers in a range to the counts, by region or by store, whichever are fewer. */
+    private void count(KeySpan span, List<Store> usable) {
+        List<Part> parts = parts();
+        if (cluster.regions().count(span) < usable.size()) {
+            for (Region region : cluster.regions().scan(span, 0)) {
+                for (Peer peer : region.peers()) {
+                    if (parts.stream().anyMatch(part -> StoreRegions.isPart(part, region, peer))) {
+                        counts.merge(peer.storeId(), 1, Integer::sum);
+                    }
+                }
             }
+            return;
         }
-        return count;
+        for (Store store : usable) {
+            StoreRegions held = cluster.regions().onStore(store.id());
+            parts.forEach(part -> counts.merge(store.id(), held.count(part, span), Integer::sum));
+        }
+    }
+
+    private List<Part> parts() {
+        return job.rule().part == Part.FOLLOWER
+                ? List.of(Part.FOLLOWER, Part.LEADER, Part.LEARNER)
+                : List.of(job.rule().part);
     }
 
     /**
@@ -112,12 +126,17 @@ final class RangeBalancer {
         return stores.size() > 1 && difference <= 1;
     }
 
-    /**
-     * Creates at most one operator, so that the next scheduling round can take that operator's
-     * effect on the stores into account.
-     */
-    List<Operator> round() {
-        return budget.search(stores, stores.size(), this::moveFrom);
+    /** Creates operators. Each takes the effect of the earlier ones on the stores into account. */
+    List<Operator> round(int operatorsMax) {
+        Map<Long, Operator> found = new LinkedHashMap<>();
+        for (int i = 0; i < operatorsMax; i++) {
+            List<Operator> next = budget.search(stores, stores.size(), this::moveFrom);
+            if (next.isEmpty()) {
+                break;
+            }
+            next.forEach(operator -> found.putIfAbsent(operator.regionId(), operator));
+        }
+        return List.copyOf(found.values());
     }
 
     private Operator moveFrom(Store source) {
@@ -130,11 +149,7 @@ final class RangeBalancer {
     }
 
     private Region pick(Store source) {
-        List<Part> parts =
-                job.rule().part == Part.FOLLOWER
-                        ? List.of(Part.FOLLOWER, Part.LEADER, Part.LEARNER)
-                        : List.of(job.rule().part);
-        for (Part part : parts) {
+        for (Part part : parts()) {
             Region region =
                     regions.pick(
                             source.id(),
@@ -167,8 +182,10 @@ final class RangeBalancer {
                     ? mayLead(region, fit, source, target)
                     : regions.canMoveTo(region, fit, source, target, Priority.MEDIUM, skips)) {
                 try {
-                    return createOperator(region, source, target, there)
-                            .info("sourceScore", text(counts.get(source.id())))
+                    Operator operator = createOperator(region, source, target, there);
+                    moving.merge(source.id(), -1L, Long::sum);
+                    moving.merge(target.id(), 1L, Long::sum);
+                    return operator.info("sourceScore", text(counts.get(source.id())))
                             .info("targetScore", text(counts.get(target.id())))
                             .info("sourceExpectScore", text(expected.get(source.id())))
                             .info("targetExpectScore", text(expected.get(target.id())));

@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.scheduler;
 
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -32,6 +33,18 @@ record RangeJob(
         long finished,
         Status status) {
     static final String TIFLASH = "tiflash";
+
+    /** TiDB sends up to one key range per partition, and a table has at most 8,192. */
+    static final int RANGES_MAX = 16_384;
+
+    /** TiDB's alias lists the selected partitions, whose names have up to 64 characters. */
+    private static final int ALIAS_CHARS_MAX = 1 << 20;
+
+    /** An upper bound of the JSON that surrounds a job's strings, and each pair of keys. */
+    private static final int JOB_BYTES = 512;
+
+    private static final int RANGE_BYTES = 32;
+
     private static final String TIKV = "tikv";
     private static final String TIMEOUT = "30m";
     private static final long NANOS = 1_000_000;
@@ -91,7 +104,7 @@ record RangeJob(
                 engine,
                 timeout(input.getOrDefault("timeout", TIMEOUT)),
                 spans,
-                ConfigValues.name("alias", text(input, "alias")),
+                ConfigValues.name("alias", text(input, "alias"), ALIAS_CHARS_MAX),
                 now,
                 0,
                 0,
@@ -119,6 +132,15 @@ record RangeJob(
             throw SchedulerRequestException.invalid("timeout must be positive");
         }
         return millis;
+    }
+
+    /** Returns the approximate size of the job in the scheduler's stored configuration. */
+    long storedBytes() {
+        long bytes = JOB_BYTES + alias.getBytes(StandardCharsets.UTF_8).length;
+        for (KeySpan span : spans) {
+            bytes += RANGE_BYTES + 2L * (span.start().size() + span.end().size());
+        }
+        return bytes;
     }
 
     boolean ended() {

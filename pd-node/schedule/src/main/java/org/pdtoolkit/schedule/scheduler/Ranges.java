@@ -71,11 +71,15 @@ final class Ranges {
      * key space. A start key without an end key is ignored, as in PD.
      */
     static List<KeySpan> ofArguments(List<String> arguments) {
+        return ofArguments(arguments, RANGES_MAX);
+    }
+
+    static List<KeySpan> ofArguments(List<String> arguments, int rangesMax) {
         List<KeySpan> spans = new ArrayList<>();
         for (int i = 0; i + 1 < arguments.size(); i += 2) {
             spans.add(new KeySpan(unescape(arguments.get(i)), unescape(arguments.get(i + 1))));
         }
-        return spans.isEmpty() ? ALL : checked(spans);
+        return spans.isEmpty() ? ALL : checked(spans, rangesMax);
     }
 
     /**
@@ -83,9 +87,13 @@ final class Ranges {
      * a persisted range whose start is after its end simply matches no region.
      */
     static List<KeySpan> checked(List<KeySpan> spans) {
-        if (spans.size() > RANGES_MAX) {
+        return checked(spans, RANGES_MAX);
+    }
+
+    private static List<KeySpan> checked(List<KeySpan> spans, int rangesMax) {
+        if (spans.size() > rangesMax) {
             throw SchedulerRequestException.invalid(
-                    "got " + spans.size() + " key ranges, expected at most " + RANGES_MAX);
+                    "got " + spans.size() + " key ranges, expected at most " + rangesMax);
         }
         for (KeySpan span : spans) {
             if (!span.contains(span.start())) {

@@ -26,6 +26,9 @@ import org.pdtoolkit.schedule.store.Store;
 final class RegionPicker {
     private static final int TRIES = 10;
 
+    /** Among more than {@link Ranges#RANGES_MAX} ranges, a try searches this many adjacent ones. */
+    private static final int WINDOW = 128;
+
     /** Returns the reason to skip a region, or null if the region passes. */
     @FunctionalInterface
     interface RegionFilter extends Function<Region, Reason> {}
@@ -49,10 +52,16 @@ final class RegionPicker {
             List<KeySpan> spans,
             SkipRecorder skips,
             RegionFilter... tests) {
+        boolean windowed = spans.size() > Ranges.RANGES_MAX;
         for (int tries = 0; tries < TRIES; tries++) {
             Region region =
-                    cluster.regions().onStore(storeId).random(part, spans, cluster.random());
+                    cluster.regions()
+                            .onStore(storeId)
+                            .random(part, windowed ? window(spans) : spans, cluster.random());
             if (region == null) {
+                if (windowed) {
+                    continue;
+                }
                 return null;
             }
             Reason reason = firstReason(region, tests);
@@ -62,6 +71,11 @@ final class RegionPicker {
             skips.region(region.id(), storeId, reason);
         }
         return null;
+    }
+
+    private List<KeySpan> window(List<KeySpan> spans) {
+        int from = cluster.random().nextInt((spans.size() + WINDOW - 1) / WINDOW) * WINDOW;
+        return spans.subList(from, Math.min(spans.size(), from + WINDOW));
     }
 
     /** Returns whether the state of a hot region allows it to be moved now. */

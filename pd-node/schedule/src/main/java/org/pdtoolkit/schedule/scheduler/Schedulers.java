@@ -199,7 +199,13 @@ public final class Schedulers {
         // The list may already have an entry for this scheduler that failed to start. Replace that
         // entry.
         longer.removeIf(listed -> enables(listed, scheduler.name()));
-        Entry entry = new Entry(type.listed(), arguments, false);
+        Entry entry =
+                new Entry(
+                        type.listed(),
+                        type == SchedulerType.BALANCE_RANGE
+                                ? BalanceRange.listed(arguments)
+                                : arguments,
+                        false);
         int disabled = longer.indexOf(new Entry(type.listed(), arguments, true));
         if (disabled >= 0) {
             longer.set(disabled, entry);

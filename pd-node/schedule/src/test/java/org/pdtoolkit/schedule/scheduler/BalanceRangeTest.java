@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -155,5 +156,33 @@ class BalanceRangeTest {
                         () -> scheduler.withJob(input(name, value), List.of("a", "b")));
         assertEquals(text, refused.getMessage());
         assertEquals(1, ((List<?>) scheduler.apiConfig()).size());
+    }
+
+    @Test
+    void aJobWithManyRangesIsBalancedInFewRounds() {
+        List<String> arguments = new ArrayList<>(List.of("leader-scatter", "tikv", "30m", "t"));
+        for (int i = 1_000; i < 2_200; i++) {
+            crowd.put(Fixture.region(i, "p" + i, "p" + i + "z", "{1*,2,3}"), 10);
+            arguments.addAll(List.of("p" + i, "p" + i + "z"));
+        }
+        scheduler =
+                new BalanceRange(
+                        crowd.cluster, crowd.operators, BalanceRange.config(arguments, CREATED));
+        FakeStores stores = new FakeStores(crowd.cluster, crowd.operators);
+        KeySpan partitions = new KeySpan(Bytes.utf8("p"), Bytes.utf8("q"));
+        for (int round = 0; round < 20; round++) {
+            crowd.cluster.now(crowd.cluster.now() + 100);
+            List<Operator> found = scheduler.schedule(DiagnosisListener.SILENT);
+            assertEquals(
+                    List.of(), scheduler.schedule(DiagnosisListener.SILENT), "rounds are spaced");
+            assertTrue(round > 0 || found.size() > 1, "a round creates several operators");
+            found.forEach(crowd.operators::offer);
+            for (int step = 0; step < 10; step++) {
+                stores.executeCommands();
+            }
+        }
+        int left = crowd.cluster.regions().onStore(1).count(Part.LEADER, partitions);
+        assertTrue(left < 1_200 - 20, "store 1 still leads " + left);
+        assertEquals(1_201, crowd.cluster.unreserved(List.of(KeySpan.ALL)).size());
     }
 }

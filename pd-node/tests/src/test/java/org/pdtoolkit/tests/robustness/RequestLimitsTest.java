@@ -99,7 +99,7 @@ class RequestLimitsTest {
     void aClientThatSendsAnOversizedBodyInFullGetsTheReason() {
         assertRefused(
                 413,
-                "limit of 16777216 bytes",
+                "bytes. Split the request or raise -Xmx",
                 http(cluster.leaderUrl(), "POST", RULES, " ".repeat(20 << 20)));
     }
 
@@ -267,6 +267,15 @@ class RequestLimitsTest {
             return results;
         } finally {
             threads.shutdownNow();
+        }
+    }
+
+    /** A heap of 256 MiB admits 17 MiB, which shows that no fixed limit of 16 MiB applies. */
+    @Test
+    void theHeapDecidesHowLargeABodyMayBe() {
+        String body = "[]" + " ".repeat((16 << 20) + 1_000);
+        for (String url : List.of(cluster.leaderUrl(), cluster.followerUrl())) {
+            assertEquals(200, http(url, "POST", RULES + "/batch", body).status());
         }
     }
 }

@@ -9,14 +9,19 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.rule.LabelPurpose;
+import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.units.GoDuration;
 
 /**
@@ -26,9 +31,15 @@ import org.pdtoolkit.units.GoDuration;
  * @param name the scheduler, the checker with the suffix {@code -checker}, or the rule's id
  * @param expires {@code null} if the pause is permanent or the server does not report its end
  * @param resume the request that ends the pause
+ * @param purpose the job or table that a label rule was set for; may be empty
  */
 public record SchedulingPause(
-        Kind kind, String name, boolean permanent, Instant expires, Request resume) {
+        Kind kind,
+        String name,
+        boolean permanent,
+        Instant expires,
+        Request resume,
+        String purpose) {
     /** The names of the checkers in PD's API. */
     public static final List<String> CHECKERS =
             List.of("rule", "replica", "learner", "joint-state", "split", "merge", "affinity");
@@ -52,7 +63,8 @@ public record SchedulingPause(
             String name = item instanceof String text ? text : Json.text(item, "name");
             String path = API + "schedulers/" + segment(name);
             Request resume = new Request("resume " + name, "POST", path, NO_DELAY);
-            pauses.add(new SchedulingPause(Kind.SCHEDULER, name, false, resumeAt(item), resume));
+            pauses.add(
+                    new SchedulingPause(Kind.SCHEDULER, name, false, resumeAt(item), resume, ""));
         }
         for (String checker : CHECKERS) {
             String name = checker + "-checker";
@@ -60,7 +72,9 @@ public record SchedulingPause(
             Object state = find(client, "the state of " + name, path + "?timestamp=true");
             if (Json.text(state, "paused").equals("true")) {
                 Request resume = new Request("resume " + name, "POST", API + path, NO_DELAY);
-                pauses.add(new SchedulingPause(Kind.CHECKER, name, false, resumeAt(state), resume));
+                pauses.add(
+                        new SchedulingPause(
+                                Kind.CHECKER, name, false, resumeAt(state), resume, ""));
             }
         }
         for (Object rule :
@@ -80,7 +94,10 @@ public record SchedulingPause(
                 switch (kind) {
                     case SCHEDULER -> name + " is paused";
                     case CHECKER -> "the " + name.replace("-checker", " checker") + " is paused";
-                    case LABEL -> "the region label rule " + name + " sets schedule=deny";
+                    case LABEL ->
+                            "the region label rule "
+                                    + name
+                                    + (" sets schedule=deny " + purpose).stripTrailing();
                 };
         if (permanent) {
             return subject + " without a TTL";
@@ -108,7 +125,32 @@ public record SchedulingPause(
                         : new Request(what, "POST", path, Json.compact(rest));
         boolean permanent = Json.text(label, "ttl").isEmpty();
         return new SchedulingPause(
-                Kind.LABEL, id, permanent, permanent ? null : expiry(label), resume);
+                Kind.LABEL,
+                id,
+                permanent,
+                permanent ? null : expiry(label),
+                resume,
+                purpose(rule, permanent));
+    }
+
+    private static String purpose(Object rule, boolean permanent) {
+        List<KeySpan> spans = new ArrayList<>();
+        for (Object range : Json.list(rule, "data")) {
+            spans.add(new KeySpan(key(range, "start_key"), key(range, "end_key")));
+        }
+        LabelRule.Label deny =
+                new LabelRule.Label(
+                        "schedule", "deny", "", "", permanent ? LabelRule.Label.NEVER : 0);
+        return LabelPurpose.of(new LabelRule(Json.text(rule, "id"), 0, List.of(deny), spans));
+    }
+
+    /** Returns an empty key for text that is not hex, as in a redacted bundle. */
+    private static Bytes key(Object range, String name) {
+        try {
+            return Bytes.wrap(HexFormat.of().parseHex(Json.text(range, name)));
+        } catch (IllegalArgumentException notHex) {
+            return Bytes.EMPTY;
+        }
     }
 
     /** Returns {@code null} unless the start is in UTC, because zone names are ambiguous. */

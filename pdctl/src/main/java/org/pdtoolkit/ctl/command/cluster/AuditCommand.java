@@ -140,7 +140,9 @@ public final class AuditCommand {
                     List.of(
                             Json.text(record, "number"),
                             Json.text(record, "time").replaceFirst("^.{5}(.{5})T(.{8}).*", "$1 $2"),
-                            AuditEvents.who(record),
+                            Json.text(record, "tidb").isEmpty()
+                                    ? AuditEvents.who(record)
+                                    : AuditEvents.actor(record),
                             request.length() > REQUEST_CHARS_MAX
                                     ? request.substring(0, REQUEST_CHARS_MAX - 3) + "..."
                                     : request,
@@ -153,7 +155,19 @@ public final class AuditCommand {
         List<List<String>> rows = new ArrayList<>();
         for (Object key : ((Map<?, ?>) record).keySet()) {
             String name = key.toString();
-            if (Json.field(record, name) instanceof List<?> changes) {
+            if (name.equals("ranges")) {
+                Json.list(record, name)
+                        .forEach(
+                                range ->
+                                        rows.add(
+                                                List.of(
+                                                        "range",
+                                                        "["
+                                                                + Json.text(range, "start_key")
+                                                                + ", "
+                                                                + Json.text(range, "end_key")
+                                                                + ")")));
+            } else if (Json.field(record, name) instanceof List<?> changes) {
                 changes.forEach(change -> rows.add(List.of("changed", AuditEvents.change(change))));
             } else if (!name.equals("previous_hash") && !Json.text(record, name).isEmpty()) {
                 rows.add(List.of(name, Json.text(record, name)));

@@ -64,6 +64,7 @@ final class AuditFilter {
         }
         boolean keyspace = Json.text(record, "target").contains("/keyspaces");
         return switch (name) {
+            case "summary" -> sanitizer.redacts() ? "" : sanitizer.text(text);
             case "target" -> target(text);
             case "body" -> Json.text(record, "method").equals("gRPC") ? proto(text) : json(text);
             case "result" -> {

@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -27,12 +29,14 @@ final class GcChecks {
 
     private static final int FINDINGS_MAX = 10;
     private static final String WORKER = "gc_worker";
+    private static final String SERVER_INFO = "/tidb/server/info/";
     private static final String MIN_START_TS = "/tidb/server/minstartts/";
 
     private final ClusterView cluster;
     private final Commands commands;
     private final CheckReport report;
     private final Instant now;
+    private final GcPace pace;
     private int findings;
 
     GcChecks(ClusterView cluster, Commands commands, CheckReport report) {
@@ -40,6 +44,7 @@ final class GcChecks {
         this.commands = commands;
         this.report = report;
         now = cluster.connection().now();
+        pace = new GcPace(cluster, now);
     }
 
     void run() {
@@ -54,18 +59,27 @@ final class GcChecks {
                 report.notChecked(CHECK, e);
             }
         }
-        boolean globallyHeld = barriers(Json.list(states, GcStates.GLOBAL), "all keyspaces");
         long point = JsonNumbers.unsigned(unified, "gc_safe_point");
+        Map<Long, Long> points = new TreeMap<>(Map.of(GcStates.NO_KEYSPACE, point));
+        for (Object state : Json.list(states, "gc_states")) {
+            points.putIfAbsent(
+                    JsonNumbers.unsigned(state, "keyspace_id"),
+                    JsonNumbers.unsigned(state, "gc_safe_point"));
+        }
+        Map<Long, Long> running = new TreeMap<>(points);
+        running.values().removeIf(ts -> ts == 0);
+        boolean globallyHeld =
+                barriers(Json.list(states, GcStates.GLOBAL), "all keyspaces", running);
         unified(unified, point, globallyHeld);
         for (Object state : Json.list(states, "gc_states")) {
             long id = JsonNumbers.unsigned(state, "keyspace_id");
             String scope = "keyspace " + id;
             if (id != GcStates.NO_KEYSPACE
-                    && !barriers(Json.list(state, "gc_barriers"), scope)
+                    && !barriers(Json.list(state, "gc_barriers"), scope, Map.of(id, points.get(id)))
                     && !globallyHeld) {
                 withoutBarrier(
                         "GC of " + scope,
-                        "/keyspaces/tidb/" + id,
+                        id,
                         JsonNumbers.unsigned(state, "gc_safe_point"),
                         JsonNumbers.unsigned(state, "txn_safe_point"));
             }
@@ -81,8 +95,35 @@ final class GcChecks {
                 CHECK,
                 (point == 0
                                 ? "no GC safe point is set yet"
-                                : "the GC safe point is " + age(point) + " old")
+                                : "the GC safe point is " + age(point) + " old" + progress(point))
                         + (states == null ? "; this server does not report keyspaces" : ""));
+    }
+
+    private String progress(long point) {
+        return !isOld(point)
+                ? ""
+                : pace.lastAdvance(GcStates.NO_KEYSPACE, point)
+                        .map(
+                                at ->
+                                        " and advanced "
+                                                + Times.span(Duration.between(at, now))
+                                                + " ago, as with a long tidb_gc_life_time")
+                        .orElse("");
+    }
+
+    /**
+     * Returns whether a barrier or transaction is old and holds GC back.
+     *
+     * @param points the GC safe points that it applies to, by keyspace id
+     */
+    private boolean holds(long ts, Map<Long, Long> points) {
+        return isOld(ts)
+                && (points.isEmpty()
+                        || !points.entrySet().stream()
+                                .allMatch(
+                                        point ->
+                                                pace.isAhead(
+                                                        ts, point.getKey(), point.getValue())));
     }
 
     private void unified(Object response, long point, boolean globallyHeld) {
@@ -97,7 +138,7 @@ final class GcChecks {
             long ttl = JsonNumbers.unsigned(service, "expired_at") - now.getEpochSecond();
             if (id.equals(WORKER)) {
                 worker = ts;
-            } else if (ttl > 0 && isOld(ts)) {
+            } else if (ttl > 0 && holds(ts, Map.of(GcStates.NO_KEYSPACE, point))) {
                 held = true;
                 warn(
                         "the service " + id + " holds GC back " + since(ts) + expiry(ttl),
@@ -108,17 +149,17 @@ final class GcChecks {
             }
         }
         if (!held) {
-            withoutBarrier("GC", "", point, worker);
+            withoutBarrier("GC", GcStates.NO_KEYSPACE, point, worker);
         }
     }
 
     /** Reports the old barriers of a scope, and returns whether there are any. */
-    private boolean barriers(List<?> barriers, String scope) {
+    private boolean barriers(List<?> barriers, String scope, Map<Long, Long> points) {
         int before = findings;
         for (Object barrier : barriers) {
             String id = Json.text(barrier, "barrier_id");
             long ts = JsonNumbers.unsigned(barrier, "barrier_ts");
-            if (isOld(ts)) {
+            if (holds(ts, points)) {
                 warn(
                         "the barrier "
                                 + id
@@ -136,29 +177,28 @@ final class GcChecks {
         return findings > before;
     }
 
-    /**
-     * Reports GC that is behind although no barrier is old.
-     *
-     * @param namespace the prefix of the etcd keys of the scope's TiDB servers
-     */
-    private void withoutBarrier(String subject, String namespace, long gc, long txn) {
+    /** Reports GC that is behind although no barrier holds it back. */
+    private void withoutBarrier(String subject, long keyspaceId, long gc, long txn) {
         long point = gc == 0 ? txn : gc;
         if (point == 0 || !isOld(point)) {
             return;
         }
         String finding = subject + " is behind " + since(point);
+        String namespace =
+                keyspaceId == GcStates.NO_KEYSPACE ? "" : "/keyspaces/tidb/" + keyspaceId;
         Optional<ProtoMessage> session =
                 findings < FINDINGS_MAX ? oldSession(namespace + MIN_START_TS) : Optional.empty();
-        if (session.isPresent()) {
-            String server = session.get().text(1).substring((namespace + MIN_START_TS).length());
+        long start = session.map(pair -> Long.parseLong(pair.text(5))).orElse(0L);
+        if (session.isPresent() && holds(start, Map.of(keyspaceId, gc))) {
+            String id = session.get().text(1).substring((namespace + MIN_START_TS).length());
             warn(
                     finding
                             + ": a transaction on the TiDB server "
-                            + server
+                            + serverName(namespace, id)
                             + " has run for "
-                            + age(Long.parseLong(session.get().text(5))),
+                            + age(start),
                     "find it in information_schema.cluster_tidb_trx, and end it");
-        } else {
+        } else if (pace.lastAdvance(keyspaceId, gc).isEmpty()) {
             warn(
                     finding + ", although no barrier holds it back",
                     txn != 0 && !isOld(txn)
@@ -169,18 +209,40 @@ final class GcChecks {
         }
     }
 
+    /** Returns the SQL address that a TiDB server has registered under its id, or else the id. */
+    private String serverName(String namespace, String id) {
+        try {
+            for (ProtoMessage pair :
+                    range(new ProtoMessage().with(1, namespace + SERVER_INFO + id))) {
+                Object info = Json.parse(pair.text(5));
+                String host = Json.text(info, "ip");
+                if (!host.isEmpty()) {
+                    return (host.contains(":") ? "[" + host + "]" : host)
+                            + ":"
+                            + Json.text(info, "listening_port");
+                }
+            }
+        } catch (CtlException unreadable) {
+            Cancellation.check();
+        }
+        return id;
+    }
+
+    private List<ProtoMessage> range(ProtoMessage request) {
+        return new GrpcCall(cluster.client().connection())
+                .askAny("get the transactions of TiDB", "etcdserverpb.KV/Range", request)
+                .messages(2);
+    }
+
     /** Returns the key of a TiDB server whose oldest transaction is old. */
     private Optional<ProtoMessage> oldSession(String prefix) {
         ProtoMessage range =
                 new ProtoMessage().with(1, prefix).with(2, prefix.replaceFirst("/$", "0"));
         try {
-            return new GrpcCall(cluster.client().connection())
-                            .askAny("get the transactions of TiDB", "etcdserverpb.KV/Range", range)
-                            .messages(2)
-                            .stream()
-                            .filter(pair -> pair.text(5).matches("[1-9]\\d{0,17}"))
-                            .filter(pair -> isOld(Long.parseLong(pair.text(5))))
-                            .min(Comparator.comparingLong(pair -> Long.parseLong(pair.text(5))));
+            return range(range).stream()
+                    .filter(pair -> pair.text(5).matches("[1-9]\\d{0,17}"))
+                    .filter(pair -> isOld(Long.parseLong(pair.text(5))))
+                    .min(Comparator.comparingLong(pair -> Long.parseLong(pair.text(5))));
         } catch (CtlException e) {
             Cancellation.check();
             report.notChecked(CHECK, e);

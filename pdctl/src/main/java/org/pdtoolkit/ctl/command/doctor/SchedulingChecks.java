@@ -14,6 +14,7 @@ import org.pdtoolkit.ctl.model.StoreBalance;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.TemporarySettings;
 import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.schedule.rule.LabelPurpose;
 
 /** Checks for settings and pauses that stop scheduling or a part of it. */
 final class SchedulingChecks {
@@ -60,10 +61,17 @@ final class SchedulingChecks {
         for (SchedulingPause pause : SchedulingPause.read(cluster.client())) {
             warn(
                     SchedulingBlock.of(pause),
-                    "delete the rule with DELETE "
-                            + ClusterView.API
-                            + "config/region-label/rule/"
-                            + ApiCommands.segment(pause.name()));
+                    LabelPurpose.attributesOf(pause.name())
+                            .map(
+                                    table ->
+                                            "change the attributes of "
+                                                    + table
+                                                    + " in SQL (ALTER TABLE ... ATTRIBUTES)")
+                            .orElse(
+                                    "delete the rule with DELETE "
+                                            + ClusterView.API
+                                            + "config/region-label/rule/"
+                                            + ApiCommands.segment(pause.name())));
         }
         report.okIfSilent(CHECK, "nothing is halted, paused or limited to 0");
         if (scaleOut != null && !balancingBlocked && !recovering) {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.gc.Barrier;
 import org.pdtoolkit.cluster.gc.BarrierIds;
+import org.pdtoolkit.cluster.gc.GcProgress;
 import org.pdtoolkit.cluster.gc.GcScope;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.cluster.gc.ServiceSafePoints;
@@ -44,6 +45,10 @@ public final class GcEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         router.add("GET", SERVICES, this::services)
+                .add(
+                        "GET",
+                        PdApi.V1 + "/gc/progress",
+                        (call, variables) -> V2Api.done(HttpResponses.json(this::writeProgress)))
                 .add("DELETE", SERVICES + "/{%id}", this::delete)
                 .add(
                         "GET",
@@ -76,6 +81,20 @@ public final class GcEndpoints implements HttpEndpoints {
         GoJson.unsignedField(json, "gc_safe_point", listing.gcSafePoint());
         writeHeld(json, listing.held());
         json.writeEndObject();
+    }
+
+    private void writeProgress(JsonGenerator json) throws IOException {
+        json.writeStartArray();
+        for (GcProgress progress : safePoints.progress()) {
+            json.writeStartObject();
+            json.writeNumberField("keyspace_id", progress.keyspaceId());
+            GoJson.unsignedField(json, "safe_point", progress.safePoint());
+            json.writeNumberField("advanced_at_ms", progress.advancedMillis());
+            GoJson.unsignedField(json, "previous_safe_point", progress.previous());
+            json.writeNumberField("previous_advanced_at_ms", progress.previousMillis());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {

@@ -105,7 +105,7 @@ public final class LabelEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> apply(
             List<String> deleted, List<LabelRule> set, HttpReply answer) {
-        return requests.patch(deleted, set).thenApply(done -> answer);
+        return requests.patch(deleted, set).thenApply(answer::withAttachment);
     }
 
     private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
@@ -163,7 +163,7 @@ public final class LabelEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
         String id = PathDecoder.decode(variables.get(0));
         return requests.delete(id)
-                .thenApply(done -> HttpResponses.text("Delete rule successfully."));
+                .thenApply(HttpResponses.text("Delete rule successfully.")::withAttachment);
     }
 
     private CompletionStage<HttpReply> region(

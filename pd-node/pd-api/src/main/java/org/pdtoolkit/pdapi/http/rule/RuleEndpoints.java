@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.access.ChangeSummary;
 import org.pdtoolkit.cluster.rule.RuleJson;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.net.port.HttpCall;
@@ -101,8 +102,10 @@ public final class RuleEndpoints implements HttpEndpoints {
         return Listings.render(requests.rules(), view, readers);
     }
 
-    private static CompletionStage<HttpReply> reply(CompletionStage<Void> change, String message) {
-        return change.thenApply(done -> HttpResponses.message(200, message));
+    private static CompletionStage<HttpReply> reply(
+            CompletionStage<ChangeSummary.Source> change, String message) {
+        return change.thenApply(
+                summary -> HttpResponses.message(200, message).withAttachment(summary));
     }
 
     private static Object rules(List<Rule> rules) {
@@ -264,7 +267,7 @@ public final class RuleEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> deleteBundles(HttpCall call, List<String> variables) {
         String id = PathDecoder.decode(variables.get(0));
-        CompletionStage<Void> deleted =
+        CompletionStage<ChangeSummary.Source> deleted =
                 Query.has(call, "regexp")
                         ? requests.deleteBundles(RequestPattern.compile(id))
                         : requests.deleteBundle(id);

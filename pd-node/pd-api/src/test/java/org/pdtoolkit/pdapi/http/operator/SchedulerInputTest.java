@@ -360,4 +360,30 @@ class SchedulerInputTest {
         assertEquals(List.of(), invalidRecords());
         assertEquals(6, cluster.scheduling.schedulers().list().size());
     }
+
+    /** DISTRIBUTE TABLE sends a range for each partition, and lists their names in the alias. */
+    @Test
+    @Tag("slow")
+    void theLargestJobsOfTidbAreAcceptedAndLeaveTheSettingsSmall() {
+        String starts =
+                LongStream.range(0, 8_192)
+                        .mapToObj(i -> "t%016da".formatted(i))
+                        .collect(Collectors.joining(","));
+        String job =
+                "{'name':'balance-range-scheduler','rule':'peer-scatter','engine':'tikv',"
+                        + "'alias':'shop.t%d.partition(%s)','start-key':'%s','end-key':'%s'}";
+        for (int id = 0; id < 4; id++) {
+            accepted(
+                    "POST /schedulers",
+                    job.formatted(id, "p".repeat(8_192 * 65), starts, starts.replace('a', 'b')));
+            accepted("DELETE /scheduler-config/balance-range-scheduler/job?job-id=" + id, "");
+        }
+        assertTrue(records().get(KeyPath.CONFIG).size() < 20_000);
+        lead(records());
+        assertEquals(List.of(), invalidRecords());
+        List<?> jobs =
+                (List<?>)
+                        cluster.scheduling.schedulers().get("balance-range-scheduler").apiConfig();
+        assertEquals(3, jobs.size(), "ended jobs make room");
+    }
 }

@@ -50,6 +50,11 @@ final class RuleFixture {
 
     /** Returns the status and the body of the response. */
     String send(String method, String path, String body) {
+        HttpReply reply = reply(method, path, body);
+        return reply.status() + " " + new String(reply.body(), StandardCharsets.UTF_8);
+    }
+
+    HttpReply reply(String method, String path, String body) {
         HttpCall call =
                 new HttpCall(
                         method,
@@ -58,8 +63,7 @@ final class RuleFixture {
                         body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
                         new InetSocketAddress(0),
                         new CompletableFuture<>());
-        HttpReply reply = router.route(call, call.rawPath()).toCompletableFuture().join();
-        return reply.status() + " " + new String(reply.body(), StandardCharsets.UTF_8);
+        return router.route(call, call.rawPath()).toCompletableFuture().join();
     }
 
     String call(String method, String path, String body) {
