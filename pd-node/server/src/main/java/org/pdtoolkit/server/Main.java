@@ -24,6 +24,7 @@ import org.pdtoolkit.server.systemd.ServiceManager;
 import org.pdtoolkit.tools.certs.CertsCommand;
 import org.pdtoolkit.tools.simulator.StoresCommand;
 import org.pdtoolkit.tools.snapshot.SnapshotCommand;
+import org.pdtoolkit.tools.standby.Standby;
 import org.pdtoolkit.tools.storage.StorageCommand;
 
 /**
@@ -155,7 +156,12 @@ public final class Main {
      */
     private static AutoCloseable start(
             NodeConfig config, ServiceManager manager, ConfigReloader reloader) {
-        List<Region> carried = Standby.await(config.dataDir(), manager);
+        Standby.Server server =
+                new Standby.Server(
+                        manager::waiting,
+                        trial -> PdNode.start(trial, failure -> {}),
+                        Logging::muted);
+        List<Region> carried = Standby.await(config.dataDir(), server);
         EtcdLayout.refuseForeign(config.dataDir());
         boolean wanted = config.proxy().mode() != NodeConfig.ProxyMode.OFF;
         ProxyNode.Usage usage = ProxyNode.usage(config.dataDir());

@@ -1,4 +1,4 @@
-package org.pdtoolkit.server;
+package org.pdtoolkit.tools.standby;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,15 +14,16 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionIndex;
-import org.pdtoolkit.server.observe.Logging;
-import org.pdtoolkit.server.settings.FileSettings;
 import org.pdtoolkit.tools.simulator.StoreSimulator;
 
 /**
@@ -45,32 +46,37 @@ final class TrialCluster {
      * @param scratch the directory for the members' data
      * @param regions the regions that the real member will index
      */
-    static void warmUp(Path scratch, List<Region> regions) {
+    static void warmUp(Path scratch, List<Region> regions, Standby.Server server) {
         long start = System.nanoTime();
         RegionIndex index = new RegionIndex();
         regions.stream().filter(region -> index.newerThan(region) == null).forEach(index::put);
-        String level = Logging.level();
+        FutureTask<Void> trial =
+                new FutureTask<>(
+                        () -> {
+                            run(Files.createTempDirectory(scratch, "trial"), server);
+                            return null;
+                        });
         // The log must not name another cluster id, because pd-recover takes the id from there.
-        Logging.setLevel("fatal");
+        server.muted().accept(trial);
         try {
-            try {
-                run(Files.createTempDirectory(scratch, "trial"));
-            } finally {
-                Logging.setLevel(level);
-            }
+            trial.get();
             LOG.info("warmed up: ms={}", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
-        } catch (IOException | RuntimeException e) {
-            LOG.warn("the warm-up failed, so this member will start more slowly: {}", e.toString());
+        } catch (ExecutionException e) {
+            LOG.warn(
+                    "the warm-up failed, so this member will start more slowly: {}",
+                    e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
-    private static void run(Path directory) throws IOException {
+    private static void run(Path directory, Standby.Server server) throws Exception {
         List<String> urls = freeUrls(2 * MEMBERS);
         List<String> initial = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
             initial.add("trial" + i + "=" + urls.get(MEMBERS + i));
         }
-        List<PdNode> members = new ArrayList<>();
+        List<AutoCloseable> members = new ArrayList<>();
         try {
             for (int i = 0; i < MEMBERS; i++) {
                 String[] flags = {
@@ -80,14 +86,16 @@ final class TrialCluster {
                     "--peer-urls=" + urls.get(MEMBERS + i),
                     "--initial-cluster=" + String.join(",", initial)
                 };
-                if (!(FileSettings.load(flags, Map.of()) instanceof LoadResult.Start loaded)) {
+                if (!(ConfigLoader.load(flags, Map.of()) instanceof LoadResult.Start loaded)) {
                     throw new IOException("invalid flags " + List.of(flags));
                 }
-                members.add(PdNode.start(loaded.config(), failure -> {}));
+                members.add(server.member().apply(loaded.config()));
             }
             joinStores(urls.subList(0, MEMBERS));
         } finally {
-            members.forEach(PdNode::close);
+            for (AutoCloseable member : members) {
+                member.close();
+            }
         }
     }
 

@@ -1,4 +1,4 @@
-package org.pdtoolkit.server;
+package org.pdtoolkit.tools.standby;
 
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -11,14 +11,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.cluster.region.RegionHeartbeatDecoder;
+import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionValidator;
-import org.pdtoolkit.server.systemd.ServiceManager;
 import org.pdtoolkit.storage.support.Directories;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.StorageFormat;
@@ -28,7 +30,7 @@ import org.pdtoolkit.storage.support.StorageFormat;
  * previous cluster's regions into the placeholder that stands for the data directory. The member
  * reads them, and waits with closed ports until the script has turned the placeholder into data.
  */
-final class Standby {
+public final class Standby {
     /** The file from {@code pdctl migrate save-regions}. Its presence asks for the standby. */
     static final String REGIONS = "STANDBY";
 
@@ -39,6 +41,18 @@ final class Standby {
     private static final byte[] SIGNATURE = "pdctl regions 1\n".getBytes(StandardCharsets.US_ASCII);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /**
+     * The parts of the server that a standby uses.
+     *
+     * @param waiting reports a state to the service manager
+     * @param member starts a member in this JVM
+     * @param muted runs a task with the log turned off
+     */
+    public record Server(
+            Consumer<String> waiting,
+            Function<NodeConfig, AutoCloseable> member,
+            Consumer<Runnable> muted) {}
+
     private Standby() {}
 
     /**
@@ -46,18 +60,18 @@ final class Standby {
      *
      * @throws NodeStartException if the standby ends without data
      */
-    static List<Region> await(Path dataDir, ServiceManager manager) {
+    public static List<Region> await(Path dataDir, Server server) {
         Path file = dataDir.resolve(REGIONS);
         if (!Files.exists(file)) {
             return List.of();
         }
         LOG.info("standing by until the migration script provides the data: data-dir={}", dataDir);
-        manager.waiting("waiting for the data of a migration");
+        server.waiting().accept("waiting for the data of a migration");
         List<Region> regions = read(file);
         try {
             Path scratch = dataDir.resolve(WARM_UP);
             if (Files.isDirectory(scratch)) {
-                TrialCluster.warmUp(scratch, regions);
+                TrialCluster.warmUp(scratch, regions, server);
                 Directories.deleteAll(scratch);
             }
             while (EtcdLayout.isPlaceholder(dataDir) && Files.exists(file)) {

@@ -1,4 +1,4 @@
-package org.pdtoolkit.server;
+package org.pdtoolkit.tools.standby;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.server.systemd.ServiceManager;
 import org.pdtoolkit.storage.support.StorageFormat;
 import org.pdtoolkit.tests.support.Await;
 
@@ -36,7 +34,8 @@ class StandbyTest {
 
     private FutureTask<List<Region>> standBy() {
         FutureTask<List<Region>> result =
-                new FutureTask<>(() -> Standby.await(data, ServiceManager.of(Map.of())));
+                new FutureTask<>(
+                        () -> Standby.await(data, new Standby.Server(state -> {}, null, null)));
         Thread thread = new Thread(result);
         thread.start();
         Await.until("the standby", () -> thread.getState() == Thread.State.TIMED_WAITING);
