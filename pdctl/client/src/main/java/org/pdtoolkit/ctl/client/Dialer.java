@@ -1,16 +1,24 @@
 package org.pdtoolkit.ctl.client;
 
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Opens connections to members, with TLS for https endpoints.
+ * Opens connections to members, directly or through a proxy, with TLS for https endpoints.
  *
  * <p>Thread-safe. If the calling thread's command is cancelled (see {@link Cancellation}), the
  * socket is closed.
@@ -34,11 +42,57 @@ final class Dialer {
     // short enough that a dead host does not use up the whole request timeout.
     private static final int CONNECT_MILLIS_MAX = 2000;
 
+    /** The address that last accepted a connection, by host and port. It is tried first. */
+    private static final Map<String, InetAddress> WORKING = new ConcurrentHashMap<>();
+
+    /** Looks up the addresses of a host. */
+    interface HostResolver {
+        InetAddress[] addresses(String host) throws UnknownHostException;
+    }
+
     private final Connection connection;
+    private final Map<String, String> environment;
+    private final HostResolver names;
     private SSLSocketFactory tls;
 
     Dialer(Connection connection) {
+        this(connection, System.getenv(), null);
+    }
+
+    /**
+     * Creates a dialer with its own environment. {@code names} is null for the system's resolver.
+     */
+    Dialer(Connection connection, Map<String, String> environment, HostResolver names) {
         this.connection = connection;
+        this.environment = environment;
+        this.names = names;
+    }
+
+    /**
+     * Returns the proxy that takes whole HTTP requests for the endpoint, or {@code null}. Proxies
+     * often allow tunnels only to port 443.
+     */
+    ProxyServer httpProxy(Endpoint endpoint) {
+        ProxyServer proxy = endpoint.secure() ? null : ProxyRules.proxyFor(endpoint, environment);
+        return proxy == null || proxy.socks() ? null : proxy;
+    }
+
+    /** Returns the request line and the Host header for a connection from {@link #openHttp}. */
+    String requestStart(String method, Endpoint endpoint, String path) {
+        ProxyServer proxy = httpProxy(endpoint);
+        return method
+                + " "
+                + (proxy == null ? endpoint.prefix() : endpoint.base())
+                + path
+                + " HTTP/1.1\r\nHost: "
+                + endpoint.authority()
+                + "\r\n"
+                + (proxy == null ? "" : proxy.authorization());
+    }
+
+    /** Opens a connection for one HTTP/1.1 request. */
+    Socket openHttp(Endpoint endpoint, long deadline) throws NotSentException {
+        return open(endpoint, deadline, httpProxy(endpoint) == null, new String[0]);
     }
 
     /**
@@ -48,6 +102,11 @@ final class Dialer {
      * @param protocols the ALPN protocols; empty to disable ALPN
      */
     Socket open(Endpoint endpoint, long deadline, String... protocols) throws NotSentException {
+        return open(endpoint, deadline, true, protocols);
+    }
+
+    private Socket open(Endpoint endpoint, long deadline, boolean tunnel, String[] protocols)
+            throws NotSentException {
         if (connection.isOffline()) {
             throw CtlException.usage(
                     "this command needs a running cluster, and --bundle reads only the archive",
@@ -55,14 +114,9 @@ final class Dialer {
         }
         // Load the TLS files first, so that a bad file is reported even if the port is closed.
         SSLSocketFactory factory = endpoint.secure() ? tls() : null;
-        Socket socket = factory == null ? new Socket() : new AlertSocket();
-        Cancellation.current().watch(socket);
+        Socket socket = null;
         try {
-            // Otherwise a request that follows the handshake waits for a delayed ACK.
-            socket.setTcpNoDelay(true);
-            socket.connect(
-                    new InetSocketAddress(endpoint.host(), endpoint.port()),
-                    Math.min(millisTo(deadline), CONNECT_MILLIS_MAX));
+            socket = reach(endpoint, deadline, tunnel);
             if (factory == null) {
                 return socket;
             }
@@ -76,6 +130,95 @@ final class Dialer {
             close(socket);
             throw e;
         }
+    }
+
+    private Socket reach(Endpoint endpoint, long deadline, boolean tunnel) throws IOException {
+        boolean proxied =
+                environment.containsKey("HTTPS_PROXY") || environment.containsKey("https_proxy");
+        if (proxied && endpoint.secure() && !connection.cacert().isEmpty()) {
+            // pd-ctl ignores the proxy once it has a CA, so use it only as a last resort.
+            try {
+                return connect(endpoint, deadline);
+            } catch (UnknownHostException | NoRouteToHostException | SocketTimeoutException e) {
+                if (ProxyRules.proxyFor(endpoint, environment) == null) {
+                    throw e;
+                }
+            }
+        }
+        ProxyServer proxy = ProxyRules.proxyFor(endpoint, environment);
+        if (proxy == null) {
+            return connect(endpoint, deadline);
+        }
+        Socket socket = null;
+        try {
+            socket = connect(proxy.address(), deadline);
+            socket.setSoTimeout(millisTo(deadline));
+            if (proxy.address().secure()) {
+                socket =
+                        secure(
+                                (SSLSocketFactory) SSLSocketFactory.getDefault(),
+                                socket,
+                                proxy.address());
+            }
+            if (tunnel) {
+                proxy.tunnel(socket, endpoint);
+            }
+            return socket;
+        } catch (IOException e) {
+            close(socket);
+            // Hide the kind of failure: a proxy that refuses connections says nothing about PD.
+            throw new IOException(
+                    proxy
+                            + ": "
+                            + (e instanceof UnknownHostException
+                                    ? "unknown host name"
+                                    : e.getMessage()));
+        }
+    }
+
+    /** Connects to the first address of the host that accepts. */
+    private Socket connect(Endpoint endpoint, long deadline) throws IOException {
+        List<InetAddress> untried =
+                new ArrayList<>(
+                        List.of(
+                                names == null
+                                        ? InetAddress.getAllByName(endpoint.host())
+                                        : names.addresses(endpoint.host())));
+        InetAddress known = WORKING.get(endpoint.authority());
+        if (untried.remove(known)) {
+            untried.add(0, known);
+        }
+        IOException failure = null;
+        for (; !untried.isEmpty(); untried.remove(0)) {
+            Socket socket = endpoint.secure() ? new AlertSocket() : new Socket();
+            Cancellation.current().watch(socket);
+            try {
+                // Otherwise a request that follows the handshake waits for a delayed ACK.
+                socket.setTcpNoDelay(true);
+                socket.connect(
+                        new InetSocketAddress(untried.get(0), endpoint.port()),
+                        Math.min(millisTo(deadline) / untried.size() + 1, CONNECT_MILLIS_MAX));
+                WORKING.put(endpoint.authority(), untried.get(0));
+                return socket;
+            } catch (IOException e) {
+                close(socket);
+                failure = failure == null || rank(e) > rank(failure) ? e : failure;
+            }
+        }
+        throw failure;
+    }
+
+    /**
+     * Ranks the failures of a host's addresses. "Refused" means that the member is not running,
+     * which is not certain if another address is silent. An address family that this machine lacks
+     * ranks last.
+     */
+    private static int rank(IOException failure) {
+        if (failure instanceof SocketTimeoutException
+                || failure instanceof NoRouteToHostException) {
+            return 2;
+        }
+        return failure instanceof ConnectException ? 1 : 0;
     }
 
     /**
@@ -124,7 +267,9 @@ final class Dialer {
 
     private static void close(Socket socket) {
         try {
-            socket.close();
+            if (socket != null) {
+                socket.close();
+            }
         } catch (IOException e) {
             // The socket is being discarded, so ignore the error.
         }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.apache.hc.core5.http2.hpack.HPackEncoder;
@@ -72,6 +73,27 @@ public final class GrpcCall {
     }
 
     /**
+     * Like {@link #ask}, for a method of the PD leader. Tries the endpoints in order.
+     *
+     * @param leader the leader's advertised URL, to which any other member forwards the call
+     */
+    public ProtoMessage askLeader(
+            String what,
+            List<Endpoint> endpoints,
+            Endpoint leader,
+            String method,
+            ProtoMessage message) {
+        Request request = new Request(what, "GET", "/" + method, null);
+        return call(
+                endpoints.equals(List.of(leader))
+                        ? request
+                        : request.withHeader("pd-forwarded-host", leader.base()),
+                endpoints,
+                message,
+                null);
+    }
+
+    /**
      * Calls a read-only unary method on the connection's endpoints, in order, until one succeeds.
      */
     public ProtoMessage askAny(String what, String method, ProtoMessage message) {
@@ -120,7 +142,7 @@ public final class GrpcCall {
     public String upload(String what, Endpoint endpoint, String method, Iterator<byte[]> messages) {
         Request request = new Request(what, "POST", "/" + method, null);
         try {
-            return exchange(endpoint, method, new GrpcUpload(messages), response -> {})
+            return exchange(endpoint, request, new GrpcUpload(messages), response -> {})
                     .statusMessage();
         } catch (Dialer.NotSentException e) {
             Cancellation.check();
@@ -196,7 +218,7 @@ public final class GrpcCall {
             Endpoint endpoint, Request request, ProtoMessage message, Consumer<ProtoMessage> reader)
             throws IOException {
         GrpcUpload body = new GrpcUpload(List.of(message.bytes()).iterator());
-        GrpcResponse response = exchange(endpoint, request.path().substring(1), body, reader);
+        GrpcResponse response = exchange(endpoint, request, body, reader);
         boolean ok = response.status() == GrpcStatus.OK;
         if (ok && reader != null && response.hasPartialMessage()) {
             throw new IOException("the stream ended in the middle of a message");
@@ -209,12 +231,12 @@ public final class GrpcCall {
     }
 
     private GrpcResponse exchange(
-            Endpoint endpoint, String method, GrpcUpload body, Consumer<ProtoMessage> reader)
+            Endpoint endpoint, Request request, GrpcUpload body, Consumer<ProtoMessage> reader)
             throws IOException {
         long deadline = nextDeadline();
         Dialer dialer = new Dialer(connection);
         try (Socket socket = dialer.open(endpoint, deadline, "h2")) {
-            socket.getOutputStream().write(request(endpoint, method, body));
+            socket.getOutputStream().write(request(endpoint, request, body));
             return readResponse(socket, deadline, body, reader);
         } catch (SSLException e) {
             throw dialer.explain(endpoint, e);
@@ -231,13 +253,13 @@ public final class GrpcCall {
      * Encodes the HTTP/2 connection preface, the SETTINGS frame and the start of the request, so
      * that a small request is sent in a single write.
      */
-    private byte[] request(Endpoint endpoint, String method, GrpcUpload body) throws IOException {
+    private byte[] request(Endpoint endpoint, Request request, GrpcUpload body) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeBytes(PREFACE);
         writeFrame(out, SETTINGS, 0, 0, settings());
         writeFrame(out, WINDOW_UPDATE, 0, 0, int32(WINDOW_BYTES - WINDOW_DEFAULT));
-        writeFrame(out, HEADERS, END_HEADERS, STREAM_ID, headers(endpoint, method));
+        writeFrame(out, HEADERS, END_HEADERS, STREAM_ID, headers(endpoint, request));
         out.write(dataFrames(body));
         return bytes.toByteArray();
     }
@@ -263,11 +285,11 @@ public final class GrpcCall {
         return bytes.toByteArray();
     }
 
-    private byte[] headers(Endpoint endpoint, String method) throws IOException {
+    private byte[] headers(Endpoint endpoint, Request request) throws IOException {
         String[][] headers = {
             {":method", "POST"},
             {":scheme", endpoint.secure() ? "https" : "http"},
-            {":path", "/" + method},
+            {":path", request.path()},
             {":authority", endpoint.authority()},
             {"te", "trailers"},
             {"content-type", "application/grpc"},
@@ -278,6 +300,9 @@ public final class GrpcCall {
         ByteArrayBuffer block = new ByteArrayBuffer(256);
         for (String[] header : headers) {
             hpack.encodeHeader(block, header[0], header[1], true);
+        }
+        for (Map.Entry<String, String> header : request.headers().entrySet()) {
+            hpack.encodeHeader(block, header.getKey(), header.getValue(), true);
         }
         String authorization = connection.credentials().authorization();
         if (!authorization.isEmpty()) {

@@ -17,12 +17,17 @@ import javax.net.ssl.SSLException;
  */
 final class HttpExchange {
     private static final int BODY_BYTES_MAX = 256 << 20;
+    private static final int PROXY_LOGIN_REQUIRED = 407;
 
     private final Dialer dial;
     private final Credentials credentials;
 
     HttpExchange(Connection connection) {
-        this.dial = new Dialer(connection);
+        this(connection, new Dialer(connection));
+    }
+
+    HttpExchange(Connection connection, Dialer dial) {
+        this.dial = dial;
         this.credentials = connection.credentials();
     }
 
@@ -37,10 +42,14 @@ final class HttpExchange {
             throws IOException {
         byte[] message = message(endpoint, request);
         long deadline = System.nanoTime() + nanosMax;
-        try (Socket socket = dial.open(endpoint, deadline)) {
+        try (Socket socket = dial.openHttp(endpoint, deadline)) {
             socket.getOutputStream().write(message);
             HttpResponseStream answer = new HttpResponseStream(socket, deadline);
             int status = answer.status();
+            if (status == PROXY_LOGIN_REQUIRED && dial.httpProxy(endpoint) != null) {
+                throw new Dialer.NotSentException(
+                        new IOException(dial.httpProxy(endpoint) + ": a valid login is required"));
+            }
             if (reader != null && status < 300) {
                 reader.read(answer);
                 return new Response(endpoint, status, "", ErrorDetails.NONE);
@@ -54,10 +63,10 @@ final class HttpExchange {
     private byte[] message(Endpoint endpoint, Request request) {
         String body = request.body() == null ? "" : request.body();
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-        StringBuilder head = new StringBuilder(request.method());
-        head.append(' ').append(encoded(endpoint.prefix() + request.path()));
-        head.append(" HTTP/1.1\r\nHost: ").append(endpoint.authority());
-        head.append("\r\nConnection: close\r\nAccept: */*\r\nUser-Agent: pdctl\r\n");
+        StringBuilder head =
+                new StringBuilder(
+                        dial.requestStart(request.method(), endpoint, encoded(request.path())));
+        head.append("Connection: close\r\nAccept: */*\r\nUser-Agent: pdctl\r\n");
         head.append("X-Caller-ID: pdctl\r\n");
         String authorization = credentials.authorization();
         if (!authorization.isEmpty()) {

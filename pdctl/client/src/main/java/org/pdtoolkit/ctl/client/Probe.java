@@ -27,7 +27,7 @@ public record Probe(long offsetMillis, long errorMillis, Instant certificateExpi
     private static final long HALF_SECOND = 500;
 
     /**
-     * Probes a member. Any HTTP response counts, also an error.
+     * Probes a member. Any HTTP response counts, also an error, unless a proxy may have sent it.
      *
      * @throws CtlException if the member does not respond
      */
@@ -63,15 +63,17 @@ public record Probe(long offsetMillis, long errorMillis, Instant certificateExpi
     static Probe measure(Endpoint endpoint, Connection connection, long nanosMax)
             throws IOException {
         long deadline = System.nanoTime() + nanosMax;
-        try (Socket socket = new Dialer(connection).open(endpoint, deadline)) {
-            return ping(socket, endpoint, deadline);
+        Dialer dialer = new Dialer(connection);
+        try (Socket socket = dialer.openHttp(endpoint, deadline)) {
+            return ping(dialer, socket, endpoint, deadline);
         }
     }
 
-    private static Probe ping(Socket socket, Endpoint endpoint, long deadline) throws IOException {
+    private static Probe ping(Dialer dialer, Socket socket, Endpoint endpoint, long deadline)
+            throws IOException {
         String request =
-                "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nUser-Agent: pdctl\r\n"
-                                .formatted(endpoint.prefix() + PING.path(), endpoint.authority())
+                dialer.requestStart("GET", endpoint, PING.path())
+                        + "Connection: close\r\nUser-Agent: pdctl\r\n"
                         + "PD-Allow-follower-handle: true\r\n\r\n";
         Instant expiry =
                 socket instanceof SSLSocket tls
@@ -79,7 +81,13 @@ public record Probe(long offsetMillis, long errorMillis, Instant certificateExpi
                         : null;
         long sent = System.currentTimeMillis();
         socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-        String date = new HttpResponseStream(socket, deadline).date();
+        HttpResponseStream response = new HttpResponseStream(socket, deadline);
+        ProxyServer proxy = dialer.httpProxy(endpoint);
+        if (proxy != null && response.status() >= 400 && response.error().code().isEmpty()) {
+            throw new Dialer.NotSentException(
+                    new IOException(proxy + ": HTTP status " + response.status()));
+        }
+        String date = response.date();
         long halfTrip = (System.currentTimeMillis() - sent + 1) / 2;
         try {
             Instant time =

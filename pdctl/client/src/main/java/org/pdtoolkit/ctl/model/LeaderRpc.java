@@ -1,11 +1,13 @@
 package org.pdtoolkit.ctl.model;
 
+import java.util.List;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.client.Response;
 
 /** Calls a method of PD's gRPC service on the PD leader. */
 public final class LeaderRpc {
@@ -20,13 +22,20 @@ public final class LeaderRpc {
      */
     public static ProtoMessage call(
             PdClient client, String what, String method, ProtoMessage request) {
-        Members members = Members.parse(client.get("get the leader", Members.PATH).body());
+        Response listed = client.get("get the leader", Members.PATH);
+        Members members = Members.parse(listed.body());
         Endpoint leader = leader(members, what);
         // The caller id distinguishes pdctl from a store, from which PD may withhold the GC state.
         long clusterId = Long.parseUnsignedLong(members.clusterId());
         request.with(1, new ProtoMessage().with(1, clusterId).with(3, "pdctl"));
         GrpcCall call = new GrpcCall(client.connection());
-        ProtoMessage response = call.ask(what, leader, "pdpb.PD/" + method, request);
+        ProtoMessage response =
+                call.askLeader(
+                        what,
+                        routes(members, leader, listed.from()),
+                        leader,
+                        "pdpb.PD/" + method,
+                        request);
         ProtoMessage error = response.message(1).message(2);
         if (error.number(1) != 0) {
             throw call.headerError(
@@ -35,6 +44,20 @@ public final class LeaderRpc {
                     "check that the cluster is bootstrapped: pdctl cluster status");
         }
         return response;
+    }
+
+    /**
+     * Returns the addresses to call, in order. An address that no member advertises is a forwarded
+     * port or a load balancer, behind which the advertised ones are often out of reach.
+     */
+    private static List<Endpoint> routes(Members members, Endpoint leader, Endpoint given) {
+        if (given.equals(leader)) {
+            return List.of(leader);
+        }
+        boolean advertised =
+                members.members().stream()
+                        .anyMatch(member -> member.clientUrls().contains(given.base()));
+        return advertised ? List.of(leader, given) : List.of(given, leader);
     }
 
     /**
