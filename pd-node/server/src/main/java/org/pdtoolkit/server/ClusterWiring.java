@@ -277,7 +277,9 @@ final class ClusterWiring implements Wiring {
         disk.start(cluster::restore);
         assembly.start();
 
-        whileRunning(ClusterMetrics.READ_MILLIS, metrics::read);
+        whileRunning(
+                ClusterMetrics.READ_MILLIS,
+                () -> metrics.read().thenRun(heartbeats::removeOutdated));
         node.threads().every(UNREADABLE_KEYS_INTERVAL, () -> cluster.query(this::reportUnreadable));
         if (node.config().warmUp()) {
             every(WARM_UP_MILLIS, this::warmUp);
@@ -386,6 +388,7 @@ final class ClusterWiring implements Wiring {
             failures.reset();
             followers.stop();
             metrics.onSchedulingStopped();
+            heartbeats.clear();
         }
 
         @Override

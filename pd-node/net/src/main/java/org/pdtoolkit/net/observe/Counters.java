@@ -3,6 +3,7 @@ package org.pdtoolkit.net.observe;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongPredicate;
 
 /**
  * A counter family: one counter for each combination of label values seen so far.
@@ -20,6 +21,11 @@ public final class Counters {
     /** Returns the counter for these label values. Callers on a hot path should cache it. */
     public LongAdder of(String... values) {
         return counts.computeIfAbsent(Labels.text(labels, values), text -> new LongAdder());
+    }
+
+    /** Removes the series whose value for a label is an id that {@code keep} rejects. */
+    public void retainIds(String label, LongPredicate keep) {
+        counts.keySet().removeIf(Labels.hasId(label, keep.negate()));
     }
 
     void scrape(String name, StringBuilder out) {

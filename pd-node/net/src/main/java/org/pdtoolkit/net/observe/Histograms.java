@@ -2,6 +2,7 @@ package org.pdtoolkit.net.observe;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +29,11 @@ public final class Histograms {
     /** Removes the histogram for these label values, if there is one. */
     public void remove(String... values) {
         histograms.remove(Labels.text(labels, values));
+    }
+
+    /** Removes the series whose value for a label is an id that {@code keep} rejects. */
+    public void retainIds(String label, LongPredicate keep) {
+        histograms.keySet().removeIf(Labels.hasId(label, keep.negate()));
     }
 
     void scrape(String name, StringBuilder out) {

@@ -2,6 +2,10 @@ package org.pdtoolkit.net.observe;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Formats labels for the Prometheus text format: {@code store="1",type="region_score"}. */
 final class Labels {
@@ -24,6 +28,15 @@ final class Labels {
             add(text, names[i], values[i]);
         }
         return text.toString();
+    }
+
+    /** Returns a test for formatted labels whose value for {@code name} is an accepted id. */
+    static Predicate<String> hasId(String name, LongPredicate accepted) {
+        Pattern label = Pattern.compile("(?:^|,)" + name + "=\"(\\d+)\"");
+        return text -> {
+            Matcher id = label.matcher(text);
+            return id.find() && accepted.test(Long.parseUnsignedLong(id.group(1)));
+        };
     }
 
     private static void add(StringBuilder text, String name, String value) {

@@ -3,6 +3,7 @@ package org.pdtoolkit.pdapi.metrics;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.observe.MetricSamples;
@@ -152,8 +153,9 @@ public final class ClusterMetrics {
         state.scatter().setListener(scatters);
     }
 
-    /** Clears the gauges when this member stops being the leader. */
+    /** Clears the gauges and the series of stores when this member stops being the leader. */
     public void onSchedulingStopped() {
+        retainStores(id -> false);
         readings = MetricSamples.NONE;
         regions = MetricSamples.NONE;
     }
@@ -167,11 +169,18 @@ public final class ClusterMetrics {
                     new SchedulingGauges(state, now).read();
                     new HotRegionGauges(state.cluster().hot(), now).read();
                     readings = now;
+                    retainStores(id -> state.cluster().stores().get(id) != null);
                     if (!surveying && nanos.getAsLong() - nextSurvey >= 0) {
                         survey(RegionStateCounts.of(state.cluster()));
                     }
                     return null;
                 });
+    }
+
+    private void retainStores(LongPredicate exists) {
+        decisions.retainStores(exists);
+        operators.retainStores(exists);
+        scatters.retainStores(exists);
     }
 
     private void survey(RegionStateCounts survey) {

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongPredicate;
 import org.pdtoolkit.net.observe.Counters;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
@@ -94,6 +95,13 @@ final class DecisionMetrics implements DiagnosisListener {
             }
             return count;
         }
+    }
+
+    /** Removes the series of stores that no longer exist. */
+    void retainStores(LongPredicate exists) {
+        known.values().forEach(scope -> scope.stores.keySet().removeIf(id -> !exists.test(id)));
+        sources.retainIds("source", exists);
+        targets.retainIds("target", exists);
     }
 
     private ScopeCounters counted(String by) {

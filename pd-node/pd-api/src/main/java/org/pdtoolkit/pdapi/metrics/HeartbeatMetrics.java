@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import org.pdtoolkit.net.observe.Counters;
 import org.pdtoolkit.net.observe.Histogram;
 import org.pdtoolkit.net.observe.Histograms;
@@ -48,6 +49,7 @@ public final class HeartbeatMetrics {
 
     /** The cached metrics of one store, which avoid a label lookup for each heartbeat. */
     private final class StoreCounters {
+        final String address;
         final LongAdder taken;
         final LongAdder refused;
         final LongAdder pushed;
@@ -57,7 +59,7 @@ public final class HeartbeatMetrics {
 
         StoreCounters(long id) {
             String store = Long.toUnsignedString(id);
-            String address = addresses.apply(id);
+            address = addresses.apply(id);
             taken = reports.of(address, store, "report", "ok");
             refused = reports.of(address, store, "report", "err");
             pushed = messages.of(address, store, "push", "ok");
@@ -102,6 +104,29 @@ public final class HeartbeatMetrics {
                         "pd_scheduler_handle_store_heartbeat_duration_seconds",
                         "Time from receiving a store heartbeat to sending the response.",
                         stores);
+    }
+
+    /** Removes the series of stores that were deleted or have a new address. */
+    public void removeOutdated() {
+        byStore.forEach(
+                (id, counts) -> {
+                    if (counts.address.isEmpty() || !counts.address.equals(addresses.apply(id))) {
+                        remove(id);
+                    }
+                });
+    }
+
+    /** Removes the series of all stores. A former leader would not notice that one is deleted. */
+    public void clear() {
+        byStore.keySet().forEach(this::remove);
+    }
+
+    private void remove(long storeId) {
+        LongPredicate others = id -> id != storeId;
+        List.of(reports, messages, buckets).forEach(family -> family.retainIds("store", others));
+        List.of(stores, regions, bucketIntervals)
+                .forEach(family -> family.retainIds("store", others));
+        byStore.remove(storeId);
     }
 
     private static Histogram bucketIntervals() {
@@ -152,7 +177,7 @@ public final class HeartbeatMetrics {
      */
     public void bucketsReported(long storeId, boolean taken, long periodMillis) {
         String store = storeId == 0 ? "" : Long.toUnsignedString(storeId);
-        String address = storeId == 0 ? "" : addresses.apply(storeId);
+        String address = storeId == 0 ? "" : of(storeId).address;
         buckets.of(address, store, "report", "recv").increment();
         buckets.of(address, store, "report", taken ? "ok" : "err").increment();
         if (taken) {

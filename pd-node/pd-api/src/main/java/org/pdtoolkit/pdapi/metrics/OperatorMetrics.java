@@ -1,5 +1,6 @@
 package org.pdtoolkit.pdapi.metrics;
 
+import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pdtoolkit.net.observe.Counters;
@@ -70,6 +71,12 @@ final class OperatorMetrics implements OperatorListener {
                         "pd_scheduler_hot_region_direction",
                         "Number of hot leaders and peers moved into or out of each store.",
                         cooled);
+    }
+
+    /** Removes the series of stores that no longer exist. */
+    void retainStores(LongPredicate exists) {
+        balanced.retainIds("store", exists);
+        cooled.retainIds("store", exists);
     }
 
     private static Histogram durations() {

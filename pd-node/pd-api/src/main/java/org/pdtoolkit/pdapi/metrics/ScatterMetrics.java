@@ -1,5 +1,6 @@
 package org.pdtoolkit.pdapi.metrics;
 
+import java.util.function.LongPredicate;
 import org.pdtoolkit.net.observe.Counters;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.schedule.scheduler.ScatterListener;
@@ -42,6 +43,11 @@ final class ScatterMetrics implements ScatterListener {
             case HOT -> count(SKIP, "hot");
             case BOUND -> count(SKIP, "affinity");
         }
+    }
+
+    /** Removes the series of stores that no longer exist. */
+    void retainStores(LongPredicate exists) {
+        places.retainIds("store", exists);
     }
 
     private void count(String type, String event) {

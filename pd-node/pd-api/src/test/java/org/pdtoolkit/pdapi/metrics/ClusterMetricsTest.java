@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +154,16 @@ class ClusterMetricsTest {
         assertTrue(
                 metrics.keySet().stream()
                         .anyMatch(name -> name.startsWith("pd_schedule_target_filter{")));
+    }
+
+    @Test
+    void theSeriesOfADeletedStoreEnd() {
+        operatorsAreCountedByEvent();
+        skipReasonsOfCheckersAndSchedulersAreCounted();
+        Predicate<String> ofStore = Pattern.compile("(store|source|target)=\"1\"").asPredicate();
+        assertTrue(scrape().keySet().stream().anyMatch(ofStore));
+        cluster.stores().remove(1);
+        assertEquals(List.of(), scrape().keySet().stream().filter(ofStore).toList());
     }
 
     @Test

@@ -1,9 +1,14 @@
 package org.pdtoolkit.pdapi.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.net.observe.MetricRegistry;
@@ -26,6 +31,31 @@ class HeartbeatMetricsTest {
                 .leader(peer)
                 .reported(true)
                 .build();
+    }
+
+    @Test
+    void theSeriesOfADeletedOrMovedStoreEnd() {
+        Map<Long, String> addresses = new HashMap<>(Map.of(1L, "a", 11L, "b", 12L, "c"));
+        MetricRegistry own = new MetricRegistry();
+        HeartbeatMetrics heartbeats =
+                new HeartbeatMetrics(own, id -> addresses.getOrDefault(id, ""));
+        for (long id : addresses.keySet()) {
+            heartbeats.onStoreHeartbeat(id, 1);
+            heartbeats.bucketsReported(id, true, 1);
+        }
+        addresses.remove(1L);
+        addresses.put(12L, "d");
+        heartbeats.removeOutdated();
+        heartbeats.sent(12, true);
+        assertEquals(
+                Set.of("address=\"b\",store=\"11\"", "address=\"d\",store=\"12\""),
+                Pattern.compile("address=\"\\w*\",store=\"\\d+\"")
+                        .matcher(own.scrape())
+                        .results()
+                        .map(found -> found.group())
+                        .collect(Collectors.toSet()));
+        heartbeats.clear();
+        assertFalse(own.scrape().contains("store="));
     }
 
     @Test
