@@ -133,6 +133,7 @@ final class ConfigSources {
         return Stream.of(
                         ConfigSchema.CLIENT_URLS,
                         ConfigSchema.CLIENT_HTTP_URLS,
+                        EtcdKeys.METRICS_URLS,
                         ConfigSchema.PEER_URLS)
                 .anyMatch(option -> text(option).contains("https://"));
     }

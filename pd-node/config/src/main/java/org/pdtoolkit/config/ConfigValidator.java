@@ -86,7 +86,10 @@ final class ConfigValidator {
             autoCompaction();
         }
         if (allParsed(
-                ConfigSchema.CLIENT_URLS, ConfigSchema.CLIENT_HTTP_URLS, ConfigSchema.PEER_URLS)) {
+                ConfigSchema.CLIENT_URLS,
+                ConfigSchema.CLIENT_HTTP_URLS,
+                EtcdKeys.METRICS_URLS,
+                ConfigSchema.PEER_URLS)) {
             ports();
         }
         if (allParsed(ConfigSchema.BCRYPT_COST)) {
@@ -278,6 +281,9 @@ final class ConfigValidator {
         checkDistinctPorts(ConfigSchema.CLIENT_URLS, ConfigSchema.PEER_URLS);
         checkDistinctPorts(ConfigSchema.CLIENT_HTTP_URLS, ConfigSchema.PEER_URLS);
         checkDistinctPorts(ConfigSchema.CLIENT_URLS, ConfigSchema.CLIENT_HTTP_URLS);
+        checkDistinctPorts(EtcdKeys.METRICS_URLS, ConfigSchema.CLIENT_URLS);
+        checkDistinctPorts(EtcdKeys.METRICS_URLS, ConfigSchema.CLIENT_HTTP_URLS);
+        checkDistinctPorts(EtcdKeys.METRICS_URLS, ConfigSchema.PEER_URLS);
         warnIfUnreachable(ConfigSchema.CLIENT_URLS, ConfigSchema.ADVERTISE_CLIENT_URLS);
         warnIfUnreachable(ConfigSchema.PEER_URLS, ConfigSchema.ADVERTISE_PEER_URLS);
     }

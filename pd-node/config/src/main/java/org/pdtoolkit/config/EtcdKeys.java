@@ -2,6 +2,7 @@ package org.pdtoolkit.config;
 
 import static org.pdtoolkit.config.ConfigKey.key;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +21,22 @@ public final class EtcdKeys {
             key("enable-grpc-gateway", ConfigType.bool(), Group.MEMBER)
                     .defaults("true")
                     .doc("Serve etcd's API as JSON under /v3/ on the client port.")
+                    .register(LIST::add);
+
+    public static final ConfigKey<List<URI>> METRICS_URLS =
+            key("listen-metrics-urls", ConfigType.listenUrls(), Group.MEMBER)
+                    .doc(
+                            "Further URLs to listen on that serve only /metrics, /health,"
+                                    + " /livez and /readyz. An http URL needs no client"
+                                    + " certificate, which suits probes.")
+                    .register(LIST::add);
+
+    public static final ConfigKey<Long> MAX_TXN_OPS =
+            key("max-txn-ops", ConfigType.integer(1, Integer.MAX_VALUE), Group.STORAGE)
+                    .defaults("128")
+                    .doc(
+                            "Maximum number of comparisons, and of operations per branch,"
+                                    + " in the transaction of an etcd client.")
                     .register(LIST::add);
 
     public static final ConfigKey<Long> GRPC_KEEPALIVE_MIN_TIME =

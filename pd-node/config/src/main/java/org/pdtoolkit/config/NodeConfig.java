@@ -135,6 +135,11 @@ public final class NodeConfig {
         return find(ConfigSchema.CLIENT_HTTP_URLS).orElse(List.of());
     }
 
+    /** Returns the URLs that serve only the metrics and the health checks. */
+    public List<URI> metricsUrls() {
+        return find(EtcdKeys.METRICS_URLS).orElse(List.of());
+    }
+
     /** Returns the advertised client URLs. */
     public List<URI> advertiseClientUrls() {
         return get(ConfigSchema.ADVERTISE_CLIENT_URLS);

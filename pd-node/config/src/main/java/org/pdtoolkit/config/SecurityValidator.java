@@ -70,6 +70,7 @@ final class SecurityValidator {
         return Stream.of(
                         ConfigSchema.CLIENT_URLS,
                         ConfigSchema.CLIENT_HTTP_URLS,
+                        EtcdKeys.METRICS_URLS,
                         ConfigSchema.PEER_URLS)
                 .flatMap(option -> config.find(option).stream().flatMap(List::stream))
                 .anyMatch(url -> url.getScheme().equals("https"));
@@ -234,6 +235,7 @@ final class SecurityValidator {
                                 option -> config.find(option).stream().allMatch(this::isReadable));
         port(ConfigSchema.CLIENT_URLS, TlsSettings.clientPort(config), usable);
         port(ConfigSchema.CLIENT_HTTP_URLS, TlsSettings.clientPort(config), usable);
+        port(EtcdKeys.METRICS_URLS, TlsSettings.clientPort(config), usable);
         port(ConfigSchema.PEER_URLS, TlsSettings.peers(config), usable);
     }
 
@@ -251,7 +253,7 @@ final class SecurityValidator {
             speaksTls |= https;
             if (https && files.isEmpty()) {
                 problems.add(option + ": " + url + " requires cert and key");
-            } else if (!https && files.isPresent()) {
+            } else if (!https && files.isPresent() && !option.equals(EtcdKeys.METRICS_URLS)) {
                 warnings.add(option + ": " + url + " is served without TLS although cert is set");
             }
         }

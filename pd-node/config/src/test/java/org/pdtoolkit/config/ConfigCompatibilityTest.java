@@ -31,6 +31,16 @@ import org.pdtoolkit.net.tls.TlsFiles;
  * URLs and files.
  */
 class ConfigCompatibilityTest {
+    @Test
+    void everyIgnoredFlagIsListedAsADifference() throws IOException {
+        String page = Files.readString(Path.of("../docs/DIFFERENCES.md"));
+        assertEquals(
+                List.of(),
+                UnimplementedOptions.etcdFlags().stream()
+                        .filter(flag -> !page.contains("`--" + flag + "`"))
+                        .toList());
+    }
+
     @TempDir private Path folder;
 
     @ParameterizedTest

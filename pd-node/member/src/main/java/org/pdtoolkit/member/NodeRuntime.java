@@ -613,9 +613,14 @@ public final class NodeRuntime implements AutoCloseable {
     /** Transfers leadership if possible, then stops all threads and closes the storage. */
     @Override
     public void close() {
-        if (state.softState().role() == Role.LEADER) {
-            transferLeadership();
-        }
+        stop();
+        closeStorage();
+    }
+
+    /** Like {@link #close}, but leaves the storage open for the reads that are still running. */
+    public void stop() {
+        resign();
+        kv.stop();
         workers.stopTimer();
         consensus.stop();
         consensusEnd.run();
@@ -625,12 +630,19 @@ public final class NodeRuntime implements AutoCloseable {
         watchesEnd.run();
         corruption.stop();
         corruptionEnd.run();
-        kv.stop();
         transport.close();
+    }
+
+    /** Closes the storage, after {@link #stop}. */
+    public void closeStorage() {
         storage.close();
     }
 
-    private void transferLeadership() {
+    /** Transfers the leadership, if this member leads and another is active. */
+    public void resign() {
+        if (state.softState().role() != Role.LEADER) {
+            return;
+        }
         for (Member member : membership.members()) {
             if (member.id() == identity.memberId() || !view.recentlyActive(member.id())) {
                 continue;

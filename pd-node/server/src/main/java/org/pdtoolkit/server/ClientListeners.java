@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.config.EtcdKeys;
@@ -28,13 +30,12 @@ import org.pdtoolkit.net.port.UnaryFastPath;
 import org.pdtoolkit.net.rest.AccessRules;
 import org.pdtoolkit.net.rest.HttpApi;
 import org.pdtoolkit.net.rest.HttpResponses;
-import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.pdapi.grpc.PdServices;
 import org.pdtoolkit.pdapi.http.PdApi;
 
 /**
- * The client port with all gRPC services and HTTP endpoints, and the optional port that serves only
- * HTTP.
+ * The client port with all gRPC services and HTTP endpoints, and the optional ports for HTTP and
+ * for metrics.
  */
 record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdServices> pd)
         implements AutoCloseable {
@@ -44,7 +45,7 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
     /** Binds the ports and starts serving. */
     static ClientListeners open(NodeContext node, NodeWiring wiring) {
         NodeConfig config = node.config();
-        Optional<TlsFiles> tls = NodeAddresses.portTls(config);
+
         Optional<PdServices> pd =
                 wiring.placement().map(leader -> pdServices(node, wiring, leader));
         List<BindableService> services = new ArrayList<>(wiring.collect(Wiring::services));
@@ -65,14 +66,17 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
         services.replaceAll(service -> () -> ServerInterceptors.intercept(service, guards));
         RpcMetrics calls = new RpcMetrics(services, node.metrics());
         LocalServices local = LocalServices.open(services, List.of(calls));
-        Optional<TlsFiles> httpTls = NodeAddresses.portTls(config, config.clientHttpUrls());
+
         boolean split = !config.clientHttpUrls().isEmpty();
         HttpApi http =
                 new HttpApi(
                         new AccessRules(
                                 config.cors(),
                                 config.hostWhitelist(),
-                                tls.isPresent() && (!split || httpTls.isPresent())),
+                                Stream.concat(
+                                                config.clientUrls().stream(),
+                                                config.clientHttpUrls().stream())
+                                        .allMatch(url -> url.getScheme().equals("https"))),
                         wiring.collect(Wiring::endpoints),
                         gateway(config, local),
                         wiring.placement().map(leader -> pdApi(node, leader)));
@@ -83,18 +87,38 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
                         .withFastPath(config.unaryFastPath() ? fastPath() : UnaryFastPath.NONE);
         PortServices there =
                 split && config.etcdOnly() ? content.only(ServedProtocols.GRPC) : content;
+        return new ClientListeners(ports(node, there, http), local, pd);
+    }
+
+    /**
+     * Opens all ports. With {@code --etcd-only}, clients wait until the member is ready, as in
+     * etcd. Probes on the metrics port never wait.
+     */
+    private static List<ClientPort> ports(NodeContext node, PortServices content, HttpApi http) {
+        NodeConfig config = node.config();
+        CompletableFuture<?> open = CompletableFuture.completedFuture(null);
+        CompletableFuture<?> gate = config.etcdOnly() ? node.runtime().ready() : open;
+        PortLimits limits = limits(config);
         List<ClientPort> ports = new ArrayList<>();
-        ports.add(port(node, config.clientUrls(), tls, there));
-        if (split) {
-            try {
-                PortServices alone = PortServices.of(List.of(), http).only(ServedProtocols.HTTP);
-                ports.add(port(node, config.clientHttpUrls(), httpTls, alone));
-            } catch (PortException e) {
-                ports.get(0).close();
-                throw e;
-            }
+        try {
+            listen(config, config.clientUrls(), content, limits, gate, ports);
+            listen(config, config.clientHttpUrls(), onlyHttp(http), limits, gate, ports);
+            listen(
+                    config,
+                    config.metricsUrls(),
+                    onlyHttp(http.monitoring()),
+                    limits.withOneThread(),
+                    open,
+                    ports);
+        } catch (PortException e) {
+            ports.forEach(ClientPort::close);
+            throw e;
         }
-        return new ClientListeners(ports, local, pd);
+        return ports;
+    }
+
+    private static PortServices onlyHttp(HttpHandler handler) {
+        return PortServices.of(List.of(), handler).only(ServedProtocols.HTTP);
     }
 
     private static HttpHandler gateway(NodeConfig config, LocalServices local) {
@@ -139,23 +163,29 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
     }
 
     /**
-     * Opens one client port. In PD mode, the port serves requests immediately. With {@code
-     * --etcd-only}, requests wait until the member is ready, as in etcd.
+     * Opens one port for the http URLs and one for the https URLs, and adds them to {@code ports}.
      */
-    private static ClientPort port(
-            NodeContext node, List<URI> urls, Optional<TlsFiles> tls, PortServices content) {
-        boolean waits = node.config().etcdOnly();
-        ClientPort port =
-                ClientPort.start(
-                        NodeAddresses.addresses(urls),
-                        tls,
-                        content,
-                        limits(node.config()),
-                        waits ? node.runtime().ready() : CompletableFuture.completedFuture(null));
-        if (urls.stream().anyMatch(url -> url.getPort() == 0)) {
-            LOG.info("listening for clients on an ephemeral port: {}", port.addresses());
+    private static void listen(
+            NodeConfig config,
+            List<URI> urls,
+            PortServices content,
+            PortLimits limits,
+            CompletableFuture<?> gate,
+            List<ClientPort> ports) {
+        for (List<URI> group :
+                urls.stream().collect(Collectors.groupingBy(URI::getScheme)).values()) {
+            ClientPort port =
+                    ClientPort.start(
+                            NodeAddresses.addresses(group),
+                            NodeAddresses.portTls(config, group),
+                            content,
+                            limits,
+                            gate);
+            ports.add(port);
+            if (group.stream().anyMatch(url -> url.getPort() == 0)) {
+                LOG.info("listening for clients on an ephemeral port: {}", port.addresses());
+            }
         }
-        return port;
     }
 
     private static PdServices pdServices(
@@ -179,6 +209,7 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
 
     @Override
     public void close() {
+        ports.forEach(ClientPort::stopAccepting);
         ports.forEach(ClientPort::close);
         local.close();
         pd.ifPresent(PdServices::close);

@@ -50,7 +50,7 @@ record NodeThreads(
 
     /**
      * Cancels periodic tasks and stops the "cluster" and "regions" threads. The timer keeps running
-     * until the client port is closed.
+     * until {@link #close}.
      */
     void stopOwners() {
         repeated.forEach(task -> task.cancel(false));

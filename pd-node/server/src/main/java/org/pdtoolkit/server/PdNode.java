@@ -10,6 +10,7 @@ import javax.net.ssl.SSLSocketFactory;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.config.AutoCompaction;
+import org.pdtoolkit.config.EtcdKeys;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.kv.group.Consensus;
@@ -153,6 +154,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                         config.snapshotCount(),
                         config.snapshotCatchUpEntries(),
                         config.maxRequestBytes(),
+                        config.find(EtcdKeys.MAX_TXN_OPS).orElseThrow().intValue(),
                         compaction(config.autoCompaction()),
                         config.corruptCheckMillis(),
                         StoreBounds.of(
@@ -221,15 +223,18 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
     }
 
     /**
-     * Resigns the PD leadership, transfers the Raft leadership, and then closes ports and storage.
+     * Resigns the PD leadership and transfers the Raft leadership. The client port closes while the
+     * member still runs, so that the calls in progress finish. The storage closes last.
      */
     @Override
     public void close() {
         wiring.stop();
-        threads.stopOwners();
-        runtime.close();
+        runtime.resign();
         listeners.close();
+        threads.stopOwners();
+        runtime.stop();
         wiring.close();
+        runtime.closeStorage();
         threads.close();
     }
 }

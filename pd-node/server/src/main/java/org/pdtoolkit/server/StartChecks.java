@@ -23,6 +23,7 @@ final class StartChecks {
     static void memberPorts(NodeConfig config) {
         ports(config.clientUrls());
         ports(config.clientHttpUrls());
+        ports(config.metricsUrls());
         ports(config.peerUrls());
     }
 

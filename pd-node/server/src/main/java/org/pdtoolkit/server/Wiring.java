@@ -69,7 +69,10 @@ interface Wiring extends AutoCloseable {
     /** Resigns any leadership while the Raft member is still running. Blocks for a bounded time. */
     default void stop() {}
 
-    /** Releases resources, after the ports and the Raft member are closed. */
+    /**
+     * Releases resources, after the ports and the Raft member have stopped, before the storage
+     * closes.
+     */
     @Override
     default void close() {}
 }

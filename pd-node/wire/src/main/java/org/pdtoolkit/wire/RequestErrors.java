@@ -29,6 +29,17 @@ public enum RequestErrors implements ErrorRow {
             "invalid %s '%s': expected %s",
             "correct this query parameter"),
 
+    WEBSOCKET_ORIGIN(
+            "PD-1407",
+            refused(403),
+            "origin %s may not open a WebSocket",
+            "list the origin in --cors; * does not apply to WebSockets"),
+    WEBSOCKET_HANDSHAKE(
+            "PD-1408",
+            refused(400),
+            "invalid WebSocket handshake",
+            "send Connection: Upgrade, Sec-WebSocket-Key and Sec-WebSocket-Version: 13"),
+
     // Unsafe recovery.
     RECOVERY_RUNNING(
             "PD-1970",

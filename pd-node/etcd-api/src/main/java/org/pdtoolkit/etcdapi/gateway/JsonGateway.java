@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
 import org.pdtoolkit.etcdapi.gateway.JsonMessages.BadBodyException;
 import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.HttpCall;
@@ -20,13 +21,15 @@ import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.ErrorRow;
+import org.pdtoolkit.wire.RequestErrors;
 
 /**
  * Serves JSON requests by calling the gRPC methods in {@link GatewayRoute}.
  *
  * <p>The call is cancelled if the client disconnects. A streaming response has one {@code
  * {"result":…}} object per line, and a final {@code {"error":…}} if the call fails after it has
- * started.
+ * started. Every route also accepts a WebSocket upgrade; see {@link WebSocketCall}.
  *
  * <p>Thread-safe. Requests and responses are converted on the executor.
  */
@@ -37,6 +40,10 @@ public final class JsonGateway implements HttpHandler {
             failure(Status.CANCELLED.withDescription("context canceled"));
 
     private static final String AUTHORIZATION = "authorization";
+    private static final String SUBPROTOCOL = "Sec-WebSocket-Protocol";
+    private static final String BEARER = "Bearer";
+    private static final Pattern CONNECTION_UPGRADE =
+            Pattern.compile("(?i)(^|,)\\s*upgrade\\s*(,|$)");
 
     /** Headers with this prefix become gRPC metadata, with the prefix removed. */
     private static final String METADATA_PREFIX = "grpc-metadata-";
@@ -62,6 +69,9 @@ public final class JsonGateway implements HttpHandler {
             return CompletableFuture.completedFuture(
                     failure(ErrorCatalogue.GATEWAY_PATH_UNKNOWN.status()));
         }
+        if (call.wantsWebSocket()) {
+            return CompletableFuture.completedFuture(upgrade(route.get().method(), call));
+        }
         if (!call.method().equals("POST")) {
             return CompletableFuture.completedFuture(
                     failure(ErrorCatalogue.GATEWAY_METHOD_WRONG.status()));
@@ -69,6 +79,33 @@ public final class JsonGateway implements HttpHandler {
         CompletableFuture<HttpReply> reply = new CompletableFuture<>();
         executor.execute(() -> start(route.get().method(), call, reply));
         return reply.thenApply(answer -> isGone(call) ? CANCELLED_RESPONSE : answer);
+    }
+
+    private <Q extends Message, A extends Message> HttpReply upgrade(
+            MethodDescriptor<Q, A> method, HttpCall call) {
+        boolean valid =
+                call.field("Connection").filter(CONNECTION_UPGRADE.asPredicate()).isPresent()
+                        && call.field("Sec-WebSocket-Key").isPresent()
+                        && call.field("Sec-WebSocket-Version").filter("13"::equals).isPresent();
+        if (!valid) {
+            ErrorRow row = RequestErrors.WEBSOCKET_HANDSHAKE;
+            return failure(Status.INVALID_ARGUMENT.withDescription(row.text()))
+                    .withError(row)
+                    .with("Sec-WebSocket-Version", "13");
+        }
+        Metadata metadata = metadata(call);
+        // A browser cannot set headers, so etcd takes the token as the subprotocols "Bearer,
+        // TOKEN".
+        String[] protocols = call.field(SUBPROTOCOL).orElse("").split("\\s*,\\s*", 2);
+        boolean bearer = protocols.length == 2 && protocols[0].equals(BEARER);
+        if (bearer) {
+            put(metadata, AUTHORIZATION, protocols[1]);
+        }
+        ClientCall<Q, A> onward =
+                services.newCall(method, CallOptions.DEFAULT.withExecutor(executor));
+        HttpReply reply =
+                HttpReply.upgrade(new WebSocketCall<>(method, onward, metadata, executor));
+        return bearer ? reply.with(SUBPROTOCOL, BEARER) : reply;
     }
 
     /**

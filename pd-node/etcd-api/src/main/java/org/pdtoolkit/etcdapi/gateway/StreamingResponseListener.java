@@ -30,6 +30,11 @@ final class StreamingResponseListener<A extends Message> extends ClientCall.List
     private final ClientCall<?, A> call;
     private final CompletableFuture<HttpReply> reply;
 
+    /** Whether responses and errors are wrapped in the fields {@code result} and {@code error}. */
+    private final boolean wrapped;
+
+    private final String lineEnd;
+
     /**
      * Lines that the HTTP connection has not asked for yet: at most one message, followed by the
      * error if the call failed.
@@ -42,13 +47,33 @@ final class StreamingResponseListener<A extends Message> extends ClientCall.List
     private boolean ended;
 
     StreamingResponseListener(ClientCall<?, A> call, CompletableFuture<HttpReply> reply) {
+        this(call, reply, true, "\n");
+    }
+
+    private StreamingResponseListener(
+            ClientCall<?, A> call,
+            CompletableFuture<HttpReply> reply,
+            boolean wrapped,
+            String lineEnd) {
         this.call = call;
         this.reply = reply;
+        this.wrapped = wrapped;
+        this.lineEnd = lineEnd;
+    }
+
+    /** Returns a listener that publishes the messages of a WebSocket. */
+    static <A extends Message> StreamingResponseListener<A> ofMessages(
+            ClientCall<?, A> call, boolean wrapped) {
+        return new StreamingResponseListener<>(call, new CompletableFuture<>(), wrapped, "");
+    }
+
+    private void addLine(String field, String json) {
+        lines.add((wrapped ? "{\"" + field + "\":" + json + "}" : json) + lineEnd);
     }
 
     @Override
     public synchronized void onMessage(A message) {
-        lines.add("{\"result\":" + JsonMessages.print(message) + "}\n");
+        addLine("result", JsonMessages.print(message));
         begin(Status.OK);
         drain();
     }
@@ -57,7 +82,7 @@ final class StreamingResponseListener<A extends Message> extends ClientCall.List
     public synchronized void onClose(Status status, Metadata trailers) {
         ended = true;
         if (!status.isOk()) {
-            lines.add("{\"error\":" + JsonMessages.print(status) + "}\n");
+            addLine("error", JsonMessages.print(status));
         }
         begin(status);
         drain();

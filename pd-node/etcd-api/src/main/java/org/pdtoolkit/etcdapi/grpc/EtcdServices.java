@@ -117,7 +117,7 @@ public final class EtcdServices implements AutoCloseable {
         channels.close();
         reads.close();
         // Do not interrupt threads that are reading a store snapshot.
-        maintenance.shutdown();
+        maintenance.drain();
         passwords.close();
     }
 }

@@ -85,6 +85,6 @@ final class ReadPool implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.close();
+        threads.drain();
     }
 }

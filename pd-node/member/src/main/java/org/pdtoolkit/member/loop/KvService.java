@@ -389,7 +389,11 @@ public final class KvService implements EtcdKv {
     private <T> CompletableFuture<T> checked(Supplier<CompletableFuture<T>> call, Op op) {
         try {
             requireSpace(OpCost.of(op));
-            machine.check(op);
+            if (client == null) {
+                machine.check(op);
+            } else {
+                OpValidator.check(op, context.options().txnOpsMax());
+            }
             return call.get();
         } catch (KvException e) {
             return CompletableFuture.failedFuture(e);

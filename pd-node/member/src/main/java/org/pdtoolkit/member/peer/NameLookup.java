@@ -1,14 +1,11 @@
 package org.pdtoolkit.member.peer;
 
-import io.netty.resolver.AddressResolver;
-import io.netty.resolver.AddressResolverGroup;
-import io.netty.resolver.InetNameResolver;
-import io.netty.resolver.InetSocketAddressResolver;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
@@ -23,22 +20,23 @@ import java.util.concurrent.TimeUnit;
  * Resolves a peer's host name for every connection attempt, off the event loop, so that an
  * unresponsive DNS server cannot delay heartbeats. If the DNS server was unreachable together with
  * the peer, a lookup may finish long after the peer is back. A slow lookup therefore falls back to
- * the last known address.
+ * the last known addresses.
  *
  * <p>Thread-safe. Uses one thread per pending lookup.
  */
-final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
+final class NameLookup implements AutoCloseable {
     /** How long to wait for a lookup before using the last known address. */
     private static final int PATIENCE_MILLIS = 500;
 
     /** A blocking resolver. Outside tests, this is the system resolver with its cache. */
     interface HostResolver {
-        InetAddress address(String host) throws UnknownHostException;
+        InetAddress[] addresses(String host) throws UnknownHostException;
     }
 
     private final HostResolver names;
-    private final Map<String, InetAddress> known = new ConcurrentHashMap<>();
-    private final Map<String, CompletableFuture<InetAddress>> underWay = new ConcurrentHashMap<>();
+    private final Map<String, List<InetAddress>> known = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<List<InetAddress>>> underWay =
+            new ConcurrentHashMap<>();
     private final ExecutorService threads =
             Executors.newCachedThreadPool(new DefaultThreadFactory("peer-names", true));
 
@@ -46,21 +44,38 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
         this.names = names;
     }
 
-    @Override
-    protected AddressResolver<InetSocketAddress> newResolver(EventExecutor executor) {
-        return new InetSocketAddressResolver(executor, new AsyncResolver(executor));
+    /** Returns all addresses of a host. The future's listeners run on {@code loop}. */
+    Future<List<InetAddress>> resolve(String host, EventExecutor loop) {
+        Promise<List<InetAddress>> promise = loop.newPromise();
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+        if (literal != null && host.indexOf('%') < 0) {
+            return promise.setSuccess(List.of(literal));
+        }
+        lookUp(host)
+                .whenComplete(
+                        (found, failure) -> {
+                            if (failure == null) {
+                                promise.trySuccess(found);
+                            } else {
+                                promise.tryFailure(failure);
+                            }
+                        });
+        List<InetAddress> before = known.get(host);
+        if (before != null) {
+            loop.schedule(() -> promise.trySuccess(before), PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        return promise;
     }
 
     @Override
     public void close() {
         threads.shutdownNow();
-        super.close();
     }
 
     /** Starts a lookup, or returns the pending lookup for the same host. */
-    private CompletableFuture<InetAddress> lookUp(String host) {
-        CompletableFuture<InetAddress> mine = new CompletableFuture<>();
-        CompletableFuture<InetAddress> earlier = underWay.putIfAbsent(host, mine);
+    private CompletableFuture<List<InetAddress>> lookUp(String host) {
+        CompletableFuture<List<InetAddress>> mine = new CompletableFuture<>();
+        CompletableFuture<List<InetAddress>> earlier = underWay.putIfAbsent(host, mine);
         if (earlier != null) {
             return earlier;
         }
@@ -72,11 +87,11 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
         return mine;
     }
 
-    private void ask(String host, CompletableFuture<InetAddress> answer) {
-        InetAddress found = null;
+    private void ask(String host, CompletableFuture<List<InetAddress>> answer) {
+        List<InetAddress> found = null;
         UnknownHostException failure = null;
         try {
-            found = names.address(host);
+            found = List.of(names.addresses(host));
             known.put(host, found);
         } catch (UnknownHostException e) {
             failure = e;
@@ -89,39 +104,6 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
             answer.complete(found);
         } else {
             answer.completeExceptionally(failure);
-        }
-    }
-
-    private final class AsyncResolver extends InetNameResolver {
-        private final EventExecutor loop;
-
-        AsyncResolver(EventExecutor executor) {
-            super(executor);
-            this.loop = executor;
-        }
-
-        @Override
-        protected void doResolve(String host, Promise<InetAddress> promise) {
-            lookUp(host)
-                    .whenComplete(
-                            (found, failure) -> {
-                                if (failure == null) {
-                                    promise.trySuccess(found);
-                                } else {
-                                    promise.tryFailure(failure);
-                                }
-                            });
-            InetAddress before = known.get(host);
-            if (before != null) {
-                loop.schedule(
-                        () -> promise.trySuccess(before), PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-            }
-        }
-
-        @Override
-        protected void doResolveAll(String host, Promise<List<InetAddress>> promise) {
-            throw new UnsupportedOperationException(
-                    "resolving all addresses of a host is not supported");
         }
     }
 }

@@ -10,12 +10,10 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.logging.log4j.LogManager;
@@ -46,31 +44,13 @@ final class PeerCall implements AutoCloseable {
     /** Connects within {@code timeoutMillis}, which is also the timeout of every later read. */
     static PeerCall connect(URI url, SSLSocketFactory tls, int timeoutMillis) throws IOException {
         MemberUrl place = MemberUrl.of(url.toString());
-        Socket plain = new Socket();
-        Socket socket = plain;
+        Socket plain = PeerSockets.connect(place, timeoutMillis);
         try {
-            socket.connect(new InetSocketAddress(place.host(), place.port()), timeoutMillis);
-            socket.setSoTimeout(timeoutMillis);
-            socket.setTcpNoDelay(true);
-            if (tls != null) {
-                socket =
-                        secure(
-                                (SSLSocket)
-                                        tls.createSocket(plain, place.host(), place.port(), true));
-            }
-            return new PeerCall(socket, plain);
+            return new PeerCall(tls == null ? plain : PeerSockets.secure(plain, place, tls), plain);
         } catch (IOException e) {
             plain.close();
             throw e;
         }
-    }
-
-    /** Enables host name verification, which Java's TLS sockets skip by default. */
-    private static SSLSocket secure(SSLSocket socket) {
-        SSLParameters parameters = socket.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        socket.setSSLParameters(parameters);
-        return socket;
     }
 
     /**

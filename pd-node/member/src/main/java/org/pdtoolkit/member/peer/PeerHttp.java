@@ -10,6 +10,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
@@ -66,7 +67,7 @@ final class PeerHttp {
                                 () -> decoder.channel().close(), ANSWER_SECONDS, TimeUnit.SECONDS);
         decoder.channel().closeFuture().addListener(closed -> deadline.cancel(false));
         pipeline.remove(PeerAcceptor.class);
-        pipeline.addLast(new HttpServerCodec())
+        pipeline.addLast(new HttpServerCodec(new HttpDecoderConfig().setStrictLineParsing(false)))
                 .addLast(new HttpObjectAggregator(REQUEST_BYTES_MAX))
                 .addLast(new RequestHandler());
         // Remove the decoder last, because removal passes its buffered bytes to the next handler.

@@ -4,13 +4,12 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import javax.net.ssl.HttpsURLConnection;
+import java.util.Map;
 import javax.net.ssl.SSLSocketFactory;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
@@ -24,7 +23,6 @@ public final class PeerHttpClient {
                     + " changed. Start this member with the cluster's program, or move the whole"
                     + " cluster to pd-node: see 'pdctl migrate --help'";
 
-    private static final int ANSWER_BYTES_MAX = 1 << 20;
     private static final int PROMOTE_TIMEOUT_MILLIS = 10_000;
     private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -41,22 +39,17 @@ public final class PeerHttpClient {
      */
     public static Listing members(URI peer, SSLSocketFactory tls, int timeoutMillis)
             throws IOException {
-        HttpURLConnection call = open(peer, "/members", tls, timeoutMillis);
+        MemberHttp.Reply reply =
+                MemberHttp.send(peer, "GET /members", Map.of(), tls, timeoutMillis);
+        String clusterId = reply.headers().get(PeerHttp.CLUSTER_ID);
+        if (reply.status() != HttpURLConnection.HTTP_OK || clusterId == null) {
+            throw new IOException(
+                    "the response is not a member list (HTTP status " + reply.status() + ")");
+        }
         try {
-            int status = call.getResponseCode();
-            String clusterId = call.getHeaderField(PeerHttp.CLUSTER_ID);
-            if (status != HttpURLConnection.HTTP_OK || clusterId == null) {
-                throw new IOException(
-                        "the response is not a member list (HTTP status " + status + ")");
-            }
-            try (InputStream body = call.getInputStream()) {
-                byte[] json = body.readNBytes(ANSWER_BYTES_MAX);
-                return new Listing(Long.parseUnsignedLong(clusterId, 16), parse(json));
-            } catch (NumberFormatException e) {
-                throw new IOException("invalid cluster id: " + clusterId, e);
-            }
-        } finally {
-            call.disconnect();
+            return new Listing(Long.parseUnsignedLong(clusterId, 16), parse(reply.body()));
+        } catch (NumberFormatException e) {
+            throw new IOException("invalid cluster id: " + clusterId, e);
         }
     }
 
@@ -87,12 +80,8 @@ public final class PeerHttpClient {
     /** Calls the health probe of etcd's Raft transport, which no release of pd-node has. */
     private static boolean servesEtcdProbe(URI peer, SSLSocketFactory tls, int timeoutMillis)
             throws IOException {
-        HttpURLConnection call = open(peer, "/raft/probing", tls, timeoutMillis);
-        try {
-            return call.getResponseCode() == HttpURLConnection.HTTP_OK;
-        } finally {
-            call.disconnect();
-        }
+        return MemberHttp.send(peer, "GET /raft/probing", Map.of(), tls, timeoutMillis).status()
+                == HttpURLConnection.HTTP_OK;
     }
 
     /**
@@ -102,17 +91,13 @@ public final class PeerHttpClient {
     static void promote(List<URI> urls, long learner, SSLSocketFactory tls) {
         for (URI url : urls) {
             try {
-                String page = "/members/promote/" + Long.toUnsignedString(learner);
-                HttpURLConnection call = open(url, page, tls, PROMOTE_TIMEOUT_MILLIS);
-                call.setRequestMethod("POST");
-                call.setFixedLengthStreamingMode(0);
-                call.setDoOutput(true);
-                int status = call.getResponseCode();
-                if (status == HttpURLConnection.HTTP_OK) {
-                    call.disconnect();
+                String request = "POST /members/promote/" + Long.toUnsignedString(learner);
+                MemberHttp.Reply reply =
+                        MemberHttp.send(url, request, Map.of(), tls, PROMOTE_TIMEOUT_MILLIS);
+                if (reply.status() == HttpURLConnection.HTTP_OK) {
                     return;
                 }
-                throw new KvException(error(call));
+                throw new KvException(error(reply));
             } catch (IOException e) {
                 // Try the member's next URL.
                 continue;
@@ -121,28 +106,12 @@ public final class PeerHttpClient {
         throw new KvException(KvError.TIMEOUT);
     }
 
-    private static KvError error(HttpURLConnection call) throws IOException {
-        try (InputStream body = call.getErrorStream()) {
-            String name =
-                    body == null
-                            ? ""
-                            : new String(body.readNBytes(100), StandardCharsets.UTF_8).strip();
-            return KvError.valueOf(name);
+    private static KvError error(MemberHttp.Reply reply) {
+        try {
+            return KvError.valueOf(new String(reply.body(), StandardCharsets.UTF_8).strip());
         } catch (IllegalArgumentException e) {
             return KvError.TIMEOUT;
         }
-    }
-
-    private static HttpURLConnection open(
-            URI peer, String page, SSLSocketFactory tls, int timeoutMillis) throws IOException {
-        var call = (HttpURLConnection) peer.resolve(page).toURL().openConnection();
-        call.setConnectTimeout(timeoutMillis);
-        call.setReadTimeout(timeoutMillis);
-        call.setUseCaches(false);
-        if (call instanceof HttpsURLConnection secure && tls != null) {
-            secure.setSSLSocketFactory(tls);
-        }
-        return call;
     }
 
     private static List<Member> parse(byte[] json) throws IOException {

@@ -12,11 +12,15 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.URI;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -72,6 +76,12 @@ final class PeerLink {
     private long backoffMillis = BACKOFF_MIN_MILLIS;
     private int attempt;
 
+    /** The addresses of the current URL that this attempt has not tried yet. */
+    private final Deque<InetAddress> untried = new ArrayDeque<>();
+
+    /** The address at which the peer last accepted this link, or {@code null}. */
+    private InetAddress readyAddress;
+
     /** The dial errors logged since the peer was last connected. */
     private final Set<String> dialFailures = new HashSet<>();
 
@@ -105,11 +115,13 @@ final class PeerLink {
         this.limiter = limiter;
         this.loop = dialler.group().next();
         this.bootstrap = dialler.bootstrap(loop);
+        this.names = dialler.names();
         this.tls = dialler.tls();
         this.silenceMillis = dialler.silenceMillis();
         this.traffic = dialler.traffic();
     }
 
+    private final NameLookup names;
     private final PeerTransport.PeerTls tls;
     private final PeerTraffic traffic;
 
@@ -121,6 +133,7 @@ final class PeerLink {
     record Dialler(
             EventLoopGroup group,
             Bootstrap template,
+            NameLookup names,
             PeerTransport.PeerTls tls,
             int silenceMillis,
             PeerTraffic traffic) {
@@ -243,14 +256,32 @@ final class PeerLink {
         }
         URI url = urls.get(Math.floorMod(attempt++, urls.size()));
         MemberUrl place = MemberUrl.of(url.toString());
+        Future<List<InetAddress>> lookup = names.resolve(place.host(), loop);
+        lookup.addListener(
+                done -> {
+                    if (done.isSuccess()) {
+                        untried.addAll(lookup.getNow());
+                        if (untried.remove(readyAddress)) {
+                            untried.addFirst(readyAddress);
+                        }
+                        dialNextAddress(url);
+                    } else {
+                        logUnreachable(url, done.cause().getMessage());
+                        onClosed(url);
+                    }
+                });
+    }
+
+    private void dialNextAddress(URI url) {
+        if (closed) {
+            return;
+        }
+        int port = MemberUrl.of(url.toString()).port();
         ChannelFuture future =
-                bootstrap
-                        .clone()
-                        .handler(new Initializer(url))
-                        .connect(InetSocketAddress.createUnresolved(place.host(), place.port()));
+                bootstrap.clone().handler(new Initializer(url)).connect(untried.remove(), port);
         dialling = future.channel();
         future.addListener(done -> onDialled(url, done.isSuccess(), done.cause()));
-        dialling.closeFuture().addListener(done -> onClosed());
+        dialling.closeFuture().addListener(done -> onClosed(url));
     }
 
     private void onDialled(URI url, boolean success, Throwable cause) {
@@ -302,10 +333,14 @@ final class PeerLink {
         }
     }
 
-    private void onClosed() {
+    private void onClosed(URI url) {
         boolean wasUp = ready != null;
         ready = null;
         if (closed) {
+            return;
+        }
+        if (!untried.isEmpty()) {
+            loop.execute(() -> dialNextAddress(url));
             return;
         }
         if (wasUp && stream == PeerFrame.Stream.CONTROL) {
@@ -325,6 +360,8 @@ final class PeerLink {
 
     private void onWelcome(Channel channel, URI url) {
         backoffMillis = BACKOFF_MIN_MILLIS;
+        untried.clear();
+        readyAddress = ((InetSocketAddress) channel.remoteAddress()).getAddress();
         readyUrl = url;
         readyNanos = System.nanoTime();
         ready = channel;

@@ -122,7 +122,7 @@ public final class PeerTransport implements PeerNetwork {
      * @param tls the TLS settings, or {@code null} for plaintext
      */
     public PeerTransport(PeerIdentity self, PeerHandler handler, PeerTls tls) {
-        this(self, handler, tls, Timeouts.DEFAULT, InetAddress::getByName);
+        this(self, handler, tls, Timeouts.DEFAULT, InetAddress::getAllByName);
     }
 
     PeerTransport(
@@ -151,7 +151,6 @@ public final class PeerTransport implements PeerNetwork {
         this.names = new NameLookup(names);
         Bootstrap template =
                 new Bootstrap()
-                        .resolver(this.names)
                         .channel(NioSocketChannel.class)
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 1_000)
@@ -159,7 +158,8 @@ public final class PeerTransport implements PeerNetwork {
                                 ChannelOption.WRITE_BUFFER_WATER_MARK,
                                 new WriteBufferWaterMark(8 << 20, 16 << 20));
         this.dialler =
-                new PeerLink.Dialler(group, template, tls, timeouts.silenceMillis(), traffic);
+                new PeerLink.Dialler(
+                        group, template, this.names, tls, timeouts.silenceMillis(), traffic);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.pdtoolkit.member.start;
 
+import org.pdtoolkit.kv.machine.KvLimits;
+
 /**
  * Timing and size settings of a member.
  *
@@ -9,6 +11,7 @@ package org.pdtoolkit.member.start;
  * @param snapshotCount applied entries between log compactions
  * @param catchUpEntries entries kept for slow followers when the log is compacted
  * @param requestBytesMax maximum size of a proposal
+ * @param txnOpsMax maximum length of each list in the transaction of an etcd client
  * @param compaction the auto compaction policy
  * @param corruptCheckMillis interval between corruption checks; 0 disables them
  * @param store the size limits of the store
@@ -21,9 +24,36 @@ public record RuntimeOptions(
         long snapshotCount,
         long catchUpEntries,
         int requestBytesMax,
+        int txnOpsMax,
         CompactionPolicy compaction,
         long corruptCheckMillis,
         StoreBounds store) {
+
+    /** Creates options with etcd's default limit for transactions. */
+    public RuntimeOptions(
+            int tickMillis,
+            int heartbeatTicks,
+            int electionTicks,
+            boolean preVote,
+            long snapshotCount,
+            long catchUpEntries,
+            int requestBytesMax,
+            CompactionPolicy compaction,
+            long corruptCheckMillis,
+            StoreBounds store) {
+        this(
+                tickMillis,
+                heartbeatTicks,
+                electionTicks,
+                preVote,
+                snapshotCount,
+                catchUpEntries,
+                requestBytesMax,
+                KvLimits.DEFAULT.txnOpsMax(),
+                compaction,
+                corruptCheckMillis,
+                store);
+    }
 
     /** Returns the request timeout: 5 s plus two election timeouts, as in etcd. */
     public long requestTimeoutMillis() {

@@ -136,10 +136,29 @@ class SilentPeerTest {
     }
 
     @Test
+    void everyAddressOfANameIsTried() throws Exception {
+        InetAddress[] addresses = {
+            InetAddress.getByName("127.0.0.3"),
+            InetAddress.getByName("127.0.0.2"),
+            InetAddress.getByName("127.0.0.1")
+        };
+        try (TestPeer one = member(1);
+                TestPeer two = member(2)) {
+            int port = two.address().getPort();
+            one.names.put("two.invalid", addresses);
+            one.transport.setPeers(Map.of(2L, List.of(URI.create("http://two.invalid:" + port))));
+            one.sendUntilReceived(heartbeat(1, 2), two);
+            try (Socket blocking = PeerSockets.connect(addresses, port, Await.MILLIS)) {
+                assertEquals(addresses[2], blocking.getInetAddress());
+            }
+        }
+    }
+
+    @Test
     void aPeerIsFoundUnderItsNewAddress() throws Exception {
         String name = "moving.invalid";
         try (TestPeer one = member(1)) {
-            one.names.put(name, InetAddress.getByName("127.0.0.1"));
+            one.names.put(name, InetAddress.getAllByName("127.0.0.1"));
             int port;
             try (TestPeer before = member(2)) {
                 port = before.address().getPort();
@@ -147,7 +166,7 @@ class SilentPeerTest {
                 one.transport.setPeers(Map.of(2L, List.of(url)));
                 one.sendUntilReceived(heartbeat(1, 2), before);
             }
-            one.names.put(name, InetAddress.getByName("127.0.0.2"));
+            one.names.put(name, InetAddress.getAllByName("127.0.0.2"));
             InetSocketAddress address = new InetSocketAddress("127.0.0.2", port);
             try (TestPeer after = new TestPeer(2, PATIENCE, address, 1L, 2L)) {
                 one.sendUntilReceived(heartbeat(1, 2), after);
@@ -167,12 +186,12 @@ class SilentPeerTest {
                     private boolean asked;
 
                     @Override
-                    public synchronized InetAddress address(String host) {
+                    public synchronized InetAddress[] addresses(String host) {
                         if (asked) {
                             silence.join();
                         }
                         asked = true;
-                        return InetAddress.getLoopbackAddress();
+                        return new InetAddress[] {InetAddress.getLoopbackAddress()};
                     }
                 };
         try (TestPeer two = member(2);

@@ -37,7 +37,7 @@ class SlowHandshakeTest {
         peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         PeerTls tls = new PeerTls(null, null, SSLContext.getDefault().getSocketFactory());
         PeerIdentity self = new PeerIdentity(TestPeer.CLUSTER, 1);
-        transport = new PeerTransport(self, handler, tls, PATIENCE, InetAddress::getByName);
+        transport = new PeerTransport(self, handler, tls, PATIENCE, InetAddress::getAllByName);
     }
 
     @AfterEach

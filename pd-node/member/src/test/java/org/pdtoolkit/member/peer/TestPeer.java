@@ -67,7 +67,7 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     final CountDownLatch slowLookups = new CountDownLatch(1);
 
     /** Host names that this peer resolves without DNS. */
-    final Map<String, InetAddress> names = new ConcurrentHashMap<>();
+    final Map<String, InetAddress[]> names = new ConcurrentHashMap<>();
 
     final PeerTransport transport;
     final long id;
@@ -106,7 +106,7 @@ final class TestPeer implements PeerHandler, AutoCloseable {
         address = at == null ? listen(Ports.address()) : listen(at);
     }
 
-    private InetAddress lookUp(String host) throws UnknownHostException {
+    private InetAddress[] lookUp(String host) throws UnknownHostException {
         if (host.equals(SLOW_HOST)) {
             slowLookups.countDown();
             try {
@@ -115,8 +115,8 @@ final class TestPeer implements PeerHandler, AutoCloseable {
                 throw new UnknownHostException(host);
             }
         }
-        InetAddress own = names.get(host);
-        return own == null ? InetAddress.getByName(host) : own;
+        InetAddress[] own = names.get(host);
+        return own == null ? InetAddress.getAllByName(host) : own;
     }
 
     private InetSocketAddress listen(InetSocketAddress at) {

@@ -221,6 +221,11 @@ public final class ClientPort implements AutoCloseable {
         return open.size();
     }
 
+    /** Stops listening, and tells gRPC clients to send new calls elsewhere. Does not block. */
+    public void stopAccepting() {
+        server.shutdown();
+    }
+
     /**
      * Stops listening, waits up to the grace period for calls in progress, then closes their
      * connections.

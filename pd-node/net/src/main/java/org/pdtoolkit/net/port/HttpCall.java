@@ -84,6 +84,12 @@ public record HttpCall(
         return question < 0 ? "" : target.substring(question + 1);
     }
 
+    /** Returns whether the request asks for an upgrade to a WebSocket. */
+    public boolean wantsWebSocket() {
+        return method.equals("GET")
+                && field("Upgrade").filter("websocket"::equalsIgnoreCase).isPresent();
+    }
+
     /** Returns the first value of a header. */
     public Optional<String> field(String name) {
         for (HttpField field : fields) {

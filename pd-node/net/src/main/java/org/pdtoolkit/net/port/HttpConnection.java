@@ -13,6 +13,8 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -20,17 +22,20 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,6 +44,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
 import java.util.function.LongSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -68,6 +74,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     private static final int CLIENT_GONE = 499;
 
     private final HttpHandler handler;
+    private final PortLimits limits;
     private final HttpDeadlines deadlines;
 
     /**
@@ -86,6 +93,11 @@ final class HttpConnection extends ChannelDuplexHandler {
     private boolean inputEnded;
     private CompletableFuture<Void> gone;
     private StreamedBody streaming;
+    private boolean streamIsFinite;
+
+    /** The request line and headers of the request in progress. */
+    private HttpRequest head;
+
     private ChannelPromise closeAfterResponse;
 
     /** A complete request, and the {@link RequestBudget} memory reserved for its buffered body. */
@@ -96,8 +108,9 @@ final class HttpConnection extends ChannelDuplexHandler {
         }
     }
 
-    private HttpConnection(HttpHandler handler, HttpDeadlines deadlines) {
-        this.handler = handler;
+    private HttpConnection(ConnectionSetup setup, HttpDeadlines deadlines) {
+        this.handler = setup.http();
+        this.limits = setup.limits();
         this.deadlines = deadlines;
     }
 
@@ -106,6 +119,8 @@ final class HttpConnection extends ChannelDuplexHandler {
         HttpDeadlines deadlines = new HttpDeadlines(limits.httpRequest(), limits.httpIdle());
         HttpDecoderConfig decoder =
                 new HttpDecoderConfig()
+                        // As in Go, a header line may end in LF alone. Chunk sizes still need CRLF.
+                        .setStrictLineParsing(false)
                         .setMaxInitialLineLength(limits.headerBytesMax())
                         .setMaxHeaderSize(limits.headerBytesMax());
         pipeline.channel().config().setAutoRead(false);
@@ -116,7 +131,7 @@ final class HttpConnection extends ChannelDuplexHandler {
                 new HttpServerKeepAliveHandler(),
                 new BodyLimiter(limits.httpBodyBytesMax(), RequestBudget.PROCESS),
                 new HttpObjectAggregator(limits.httpBodyBytesMax(), true),
-                new HttpConnection(setup.http(), deadlines));
+                new HttpConnection(setup, deadlines));
     }
 
     @Override
@@ -142,7 +157,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     public void channelInactive(ChannelHandlerContext ctx) {
         pipelined.forEach(Request::release);
         pipelined.clear();
-        clientLeft();
+        clientLeft(ctx);
         ctx.fireChannelInactive();
     }
 
@@ -151,7 +166,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         if (event instanceof ChannelInputShutdownEvent) {
             inputEnded = true;
             if (requestInProgress) {
-                clientLeft();
+                clientLeft(ctx);
             } else {
                 ctx.close();
             }
@@ -168,11 +183,11 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
 
     /** Signals the disconnect and cancels a streamed body, which might otherwise never end. */
-    private void clientLeft() {
+    private void clientLeft(ChannelHandlerContext ctx) {
         if (gone != null) {
             gone.complete(null);
         }
-        if (streaming != null) {
+        if (streaming != null && !(streamIsFinite && ctx.channel().isActive())) {
             streaming.cancel();
         }
     }
@@ -180,7 +195,15 @@ final class HttpConnection extends ChannelDuplexHandler {
     private void onRequest(ChannelHandlerContext ctx, Request request) {
         requestInProgress = true;
         deadlines.requestArrived();
-        DecoderResult decoded = request.message().decoderResult();
+        FullHttpRequest message = request.message();
+        DecoderResult decoded = message.decoderResult();
+        // The decoder reports a malformed request as HTTP/1.0.
+        head =
+                new DefaultHttpRequest(
+                        decoded.isSuccess() ? message.protocolVersion() : HttpVersion.HTTP_1_1,
+                        message.method(),
+                        message.uri(),
+                        message.headers());
         if (decoded.isFailure()) {
             request.release();
             write(ctx, refusal(decoded.cause()), true);
@@ -218,9 +241,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         ByteBuf body = request.message().content();
         int size = body.readableBytes();
         LongSupplier values = () -> ValueCounter.json(new ByteBufInputStream(body.duplicate()));
-        if (size <= RequestBudget.UNCOUNTED_BYTES
-                || size <= RequestBudget.SMALL_BYTES
-                        && values.getAsLong() <= RequestBudget.SMALL_VALUES) {
+        if (RequestBudget.isSmall(size, values)) {
             return handler.handle(take(ctx, request, clientGone));
         }
         return RequestBudget.PROCESS
@@ -260,12 +281,17 @@ final class HttpConnection extends ChannelDuplexHandler {
         }
         return new HttpCall(
                 request.method().name(),
-                request.uri(),
+                originForm(request.uri()),
                 fields,
                 ByteBufUtil.getBytes(request.content()),
                 (InetSocketAddress) ctx.channel().remoteAddress(),
                 certificateName,
                 gone);
+    }
+
+    /** Strips the scheme and host from a target such as {@code http://pd:2379/health}. */
+    private static String originForm(String target) {
+        return target.startsWith("/") ? target : target.replaceFirst("(?i)^https?://[^/?]*/?", "/");
     }
 
     private static HttpReply refusal(Throwable cause) {
@@ -297,29 +323,64 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
 
     private void write(ChannelHandlerContext ctx, HttpReply reply, boolean close) {
+        if (reply.stream().orElse(null) instanceof WebSocketSession session) {
+            upgrade(ctx, reply, session);
+            return;
+        }
         if (reply.stream().isPresent()) {
-            HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status(reply));
-            setFields(head, reply, close);
-            HttpUtil.setTransferEncodingChunked(head, true);
-            ctx.writeAndFlush(head);
-            StreamedBody body = new StreamedBody(ctx, deadlines, () -> onWritten(ctx));
-            streaming = body;
-            deadlines.awaitingChunk();
-            reply.stream().get().subscribe(body);
-            // Cancel the stream if the client has already disconnected. This has no effect if the
-            // body is complete.
-            if (inputEnded || !ctx.channel().isActive()) {
-                body.cancel();
-            }
+            stream(ctx, reply, close);
             return;
         }
         FullHttpResponse response =
                 new DefaultFullHttpResponse(
-                        HttpVersion.HTTP_1_1, status(reply), Unpooled.wrappedBuffer(reply.body()));
+                        version(), status(reply), Unpooled.wrappedBuffer(reply.body()));
         setFields(response, reply, close);
         HttpUtil.setContentLength(response, reply.body().length);
         deadlines.writeStarted();
         ctx.writeAndFlush(response).addListener(written -> onWritten(ctx));
+    }
+
+    private void stream(ChannelHandlerContext ctx, HttpReply reply, boolean close) {
+        HttpResponse response = new DefaultHttpResponse(version(), status(reply));
+        // HTTP/1.0 has no chunks, so the end of the connection ends the body.
+        boolean chunked = version().equals(HttpVersion.HTTP_1_1);
+        setFields(response, reply, close || !chunked);
+        HttpUtil.setTransferEncodingChunked(response, chunked);
+        ctx.writeAndFlush(response);
+        StreamedBody body =
+                new StreamedBody(
+                        ctx,
+                        deadlines,
+                        DefaultHttpContent::new,
+                        () -> LastHttpContent.EMPTY_LAST_CONTENT,
+                        () -> onWritten(ctx));
+        Flow.Publisher<List<ByteBuffer>> source = reply.stream().orElseThrow();
+        streaming = body;
+        streamIsFinite = source instanceof FiniteBody;
+        deadlines.awaitingChunk();
+        source.subscribe(body);
+        // This has no effect if the body is already complete.
+        if (inputEnded || !ctx.channel().isActive()) {
+            clientLeft(ctx);
+        }
+    }
+
+    private void upgrade(ChannelHandlerContext ctx, HttpReply reply, WebSocketSession session) {
+        if (inputEnded
+                || closeAfterResponse != null
+                || !pipelined.isEmpty()
+                || !ctx.channel().isActive()) {
+            write(ctx, HttpReply.of(400, TEXT, "the WebSocket upgrade was abandoned\n"), true);
+            return;
+        }
+        new WebSocketConnection(session, deadlines, limits).takeOver(ctx, head, reply);
+    }
+
+    /** Returns the version of the response, which is that of the request. */
+    private HttpVersion version() {
+        return head.protocolVersion().equals(HttpVersion.HTTP_1_0)
+                ? HttpVersion.HTTP_1_0
+                : HttpVersion.HTTP_1_1;
     }
 
     private static HttpResponseStatus status(HttpReply reply) {
@@ -331,9 +392,9 @@ final class HttpConnection extends ChannelDuplexHandler {
             response.headers().add(field.name(), field.value());
         }
         response.headers().set(HttpHeaderNames.DATE, HttpDate.of(Instant.now()));
-        if (close || inputEnded || closeAfterResponse != null) {
-            HttpUtil.setKeepAlive(response, false);
-        }
+        HttpUtil.setKeepAlive(
+                response,
+                !close && !inputEnded && closeAfterResponse == null && HttpUtil.isKeepAlive(head));
     }
 
     private void onWritten(ChannelHandlerContext ctx) {
@@ -343,6 +404,8 @@ final class HttpConnection extends ChannelDuplexHandler {
             ctx.close(closeAfterResponse);
         } else if (!ctx.channel().isActive()) {
             requestInProgress = false;
+        } else if (pipelined.isEmpty() && inputEnded) {
+            ctx.close();
         } else if (pipelined.isEmpty()) {
             requestInProgress = false;
             deadlines.idle();

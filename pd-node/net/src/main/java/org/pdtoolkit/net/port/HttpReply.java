@@ -63,6 +63,11 @@ public record HttpReply(
         return new HttpReply(status, fields, NOTHING, Optional.of(stream));
     }
 
+    /** Accepts a request for which {@link HttpCall#wantsWebSocket} is true. */
+    public static HttpReply upgrade(WebSocketSession session) {
+        return streamed(101, List.of(), session);
+    }
+
     /** Returns a copy with an additional header. */
     public HttpReply with(String name, String value) {
         List<HttpField> more = new ArrayList<>(fields);

@@ -1,19 +1,59 @@
 package org.pdtoolkit.net.port;
 
+import io.netty.util.NetUtil;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLParameters;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.net.work.BackgroundPool;
 
 /**
- * Creates the JDK's HTTP/1.1 client on first use, because loading its classes would slow down
+ * The JDK's HTTP/1.1 client, created on first use because loading its classes would slow down
  * start-up. Redirects are not followed unless the options say so.
  *
- * <p>Thread-safe. The first call of {@link #get} blocks while the client is created.
+ * <p>The JDK connects only to the first address of a host name, and rejects names such as {@code
+ * tidb_pd_1}. This class reaches the other addresses by putting them into the URL. The name stays
+ * in the Host header, and in the TLS server name, against which the certificate is verified.
+ *
+ * <p>Thread-safe. The first request blocks while the client is created.
  */
 public final class LazyHttpClient {
+    private static final Pattern URL =
+            Pattern.compile("(https?://)(\\[[^]]*]|[^:/?]+)(:\\d+)?([/?].*)?");
+
+    private static final BackgroundPool LOOKUPS = new BackgroundPool("http-names", 4, 10_000);
+
+    static {
+        // Takes effect only before the JDK's client is first used.
+        System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host");
+    }
+
     private final Duration connectTimeout;
     private final Consumer<HttpClient.Builder> options;
-    private HttpClient client;
+
+    /** The clients by their fixed TLS server name, which is empty if the URL supplies it. */
+    private final Map<String, HttpClient> clients = new HashMap<>();
+
+    /** The address that last responded, by host and port. It is tried first. */
+    private final Map<String, InetAddress> working = new ConcurrentHashMap<>();
 
     /**
      * Stores the settings for the client.
@@ -25,15 +65,160 @@ public final class LazyHttpClient {
         this.options = options;
     }
 
-    public synchronized HttpClient get() {
-        if (client == null) {
-            HttpClient.Builder builder =
-                    HttpClient.newBuilder()
-                            .version(HttpClient.Version.HTTP_1_1)
-                            .connectTimeout(connectTimeout);
-            options.accept(builder);
-            client = builder.build();
+    /**
+     * Sends a request to the first address of the URL's host that accepts a connection. Cancelling
+     * the future closes the connection.
+     *
+     * @throws IllegalArgumentException if the URL is malformed
+     */
+    public <T> CompletableFuture<HttpResponse<T>> send(
+            String url, HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) {
+        return send(url, request, body, InetAddress::getAllByName);
+    }
+
+    /** Creates the client now, so that the first request does not block. */
+    public void prepare() {
+        client("");
+    }
+
+    /** Looks up the addresses of a host. */
+    interface HostResolver {
+        InetAddress[] addresses(String host) throws UnknownHostException;
+    }
+
+    <T> CompletableFuture<HttpResponse<T>> send(
+            String url,
+            HttpRequest.Builder request,
+            HttpResponse.BodyHandler<T> body,
+            HostResolver names) {
+        URI uri = URI.create(url);
+        Matcher parts = URL.matcher(url);
+        HttpClient client = client("");
+        if (!parts.matches()
+                || NetUtil.isValidIpV4Address(parts.group(2))
+                || parts.group(2).startsWith("[")
+                || client.proxy().isPresent()) {
+            return client.sendAsync(request.uri(uri).build(), body);
         }
-        return client;
+        Exchange<T> exchange = new Exchange<>(uri, parts.toMatchResult(), request, body);
+        LOOKUPS.execute(() -> exchange.start(names), exchange.result);
+        return exchange.result;
+    }
+
+    private synchronized HttpClient client(String serverName) {
+        return clients.computeIfAbsent(
+                serverName,
+                name -> {
+                    HttpClient.Builder builder =
+                            HttpClient.newBuilder()
+                                    .version(HttpClient.Version.HTTP_1_1)
+                                    .connectTimeout(connectTimeout);
+                    options.accept(builder);
+                    if (!name.isEmpty()) {
+                        SSLParameters parameters = clients.get("").sslParameters();
+                        parameters.setServerNames(List.of(new SNIHostName(name)));
+                        builder.sslParameters(parameters);
+                    }
+                    return builder.build();
+                });
+    }
+
+    /** One request to a host name. Its attempts run one after the other. */
+    private final class Exchange<T> {
+        final CompletableFuture<HttpResponse<T>> result = new CompletableFuture<>();
+        private final URI uri;
+        private final MatchResult parts;
+        private final HttpRequest.Builder request;
+        private final HttpResponse.BodyHandler<T> body;
+        private final List<InetAddress> untried = new ArrayList<>();
+
+        /** The address that the JDK chooses for the name. */
+        private InetAddress first;
+
+        Exchange(
+                URI uri,
+                MatchResult parts,
+                HttpRequest.Builder request,
+                HttpResponse.BodyHandler<T> body) {
+            this.uri = uri;
+            this.parts = parts;
+            this.request = request;
+            this.body = body;
+        }
+
+        void start(HostResolver names) {
+            try {
+                untried.addAll(List.of(names.addresses(parts.group(2))));
+            } catch (UnknownHostException e) {
+                result.completeExceptionally(
+                        new ConnectException("unknown host " + parts.group(2)).initCause(e));
+                return;
+            }
+            first = untried.get(0);
+            InetAddress known = working.get(uri.getRawAuthority());
+            if (untried.remove(known)) {
+                untried.add(0, known);
+            }
+            tryNext();
+        }
+
+        private void tryNext() {
+            InetAddress address = untried.remove(0);
+            CompletableFuture<HttpResponse<T>> attempt;
+            try {
+                attempt =
+                        address.equals(first) && uri.getHost() != null
+                                ? client("").sendAsync(request.copy().uri(uri).build(), body)
+                                : sendTo(address);
+            } catch (IllegalArgumentException e) {
+                result.completeExceptionally(e);
+                return;
+            }
+            result.whenComplete(
+                    (response, failure) -> {
+                        if (failure != null) {
+                            attempt.cancel(true);
+                        }
+                    });
+            attempt.whenComplete(
+                    (response, failure) -> {
+                        if (failure == null) {
+                            working.put(uri.getRawAuthority(), address);
+                            result.complete(response);
+                        } else if (nothingWasSent(failure)
+                                && !untried.isEmpty()
+                                && !result.isDone()) {
+                            tryNext();
+                        } else {
+                            result.completeExceptionally(failure);
+                        }
+                    });
+        }
+
+        private CompletableFuture<HttpResponse<T>> sendTo(InetAddress address) {
+            String literal = address.getHostAddress();
+            String url =
+                    parts.group(1)
+                            + (literal.contains(":") ? "[" + literal + "]" : literal)
+                            + uri.toString().substring(parts.end(2));
+            HttpRequest.Builder addressed = request.copy().uri(URI.create(url));
+            try {
+                addressed.setHeader("Host", uri.getRawAuthority());
+            } catch (IllegalArgumentException restricted) {
+                // The JDK's client was used before this class. Only --host-whitelist needs the
+                // name.
+            }
+            // A name that URI rejects is no valid server name either, so the certificate must list
+            // the address.
+            boolean named = uri.getScheme().equals("https") && uri.getHost() != null;
+            String serverName = named ? uri.getHost().replaceFirst("\\.$", "") : "";
+            return client(serverName).sendAsync(addressed.build(), body);
+        }
+    }
+
+    /** Returns whether a request failed because no connection could be opened. */
+    public static boolean nothingWasSent(Throwable failure) {
+        Throwable cause = KvException.unwrapped(failure);
+        return cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException;
     }
 }

@@ -11,15 +11,15 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.MemberUrl;
 
 /**
  * Prepares outgoing connections. All gRPC channels to other processes start here, so that they
  * report a broken connection as UNAVAILABLE.
  *
- * <p>Host names that {@link URI} rejects, such as {@code tidb_pd_1}, work too. Both gRPC and the
- * JDK's HTTP client would require a host that {@code URI} accepts.
+ * <p>Host names that {@link URI} rejects, such as {@code tidb_pd_1}, work too, although gRPC would
+ * require a host that {@code URI} accepts.
  */
 public final class Outbound {
     private static final String SCHEME = "host";
@@ -46,32 +46,6 @@ public final class Outbound {
 
     private static NettyChannelBuilder intercept(NettyChannelBuilder builder) {
         return builder.intercept(new ConnectionErrorInterceptor());
-    }
-
-    /**
-     * Returns a URI that the JDK's HTTP client accepts. If {@link URI} rejects the host name,
-     * replaces it with its IP address, which blocks for the DNS lookup.
-     *
-     * @param url a full URL with scheme, host and port
-     * @throws IllegalArgumentException if the URL is malformed or its host cannot be resolved
-     */
-    public static URI http(String url) {
-        URI uri = URI.create(url);
-        if (uri.getHost() != null) {
-            return uri;
-        }
-        String authority = uri.getRawAuthority();
-        if (authority == null) {
-            throw new IllegalArgumentException("no host in " + url);
-        }
-        String name = authority.replaceFirst(":\\d*$", "");
-        try {
-            String address = InetAddress.getByName(name).getHostAddress();
-            String host = address.indexOf(':') < 0 ? address : "[" + address + "]";
-            return URI.create(url.replaceFirst(Pattern.quote(name), host));
-        } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("unknown host " + name, e);
-        }
     }
 
     private static boolean isHost(MemberUrl url) {
@@ -124,13 +98,15 @@ public final class Outbound {
                     () -> {
                         StatusOr<List<EquivalentAddressGroup>> found;
                         try {
-                            InetAddress address = InetAddress.getByName(url.host());
                             found =
                                     StatusOr.fromValue(
-                                            List.of(
-                                                    new EquivalentAddressGroup(
-                                                            new InetSocketAddress(
-                                                                    address, url.port()))));
+                                            Stream.of(InetAddress.getAllByName(url.host()))
+                                                    .map(
+                                                            address ->
+                                                                    new InetSocketAddress(
+                                                                            address, url.port()))
+                                                    .map(EquivalentAddressGroup::new)
+                                                    .toList());
                         } catch (UnknownHostException e) {
                             found =
                                     StatusOr.fromStatus(

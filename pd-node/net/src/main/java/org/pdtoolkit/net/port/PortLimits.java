@@ -55,6 +55,21 @@ public record PortLimits(
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     }
 
+    /** Returns a copy for a port with little traffic, which needs only one event loop. */
+    public PortLimits withOneThread() {
+        return new PortLimits(
+                connectionsMax,
+                handshake,
+                httpRequest,
+                httpIdle,
+                headerBytesMax,
+                httpBodyBytesMax,
+                messageBytesMax,
+                streamsMax,
+                closeGrace,
+                1);
+    }
+
     /** Returns a copy with a different gRPC message size limit and stream limit. */
     public PortLimits forMessages(int newMessageBytesMax, int newStreamsMax) {
         return new PortLimits(

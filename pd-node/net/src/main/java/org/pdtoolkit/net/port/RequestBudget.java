@@ -82,6 +82,12 @@ final class RequestBudget {
         this.workers = workers;
     }
 
+    /** Returns whether a request is parsed on its event loop, without being charged. */
+    static boolean isSmall(int bytes, LongSupplier values) {
+        return bytes <= UNCOUNTED_BYTES
+                || bytes <= SMALL_BYTES && values.getAsLong() <= SMALL_VALUES;
+    }
+
     /** Returns the size of the largest request that can be admitted. */
     long requestBytesMax() {
         return requestCostMax / BYTE_COST;

@@ -1,22 +1,25 @@
 package org.pdtoolkit.net.port;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.Flow;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * Writes a chunked response body with backpressure: requests the next chunk only when the
- * connection is writable.
+ * Writes a response body, or the messages of a WebSocket, with backpressure: requests the next
+ * chunk only when the connection is writable.
  *
  * <p>Runs on the connection's event loop; the publisher may call from any thread.
  */
 final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
     private final ChannelHandlerContext ctx;
     private final HttpDeadlines deadlines;
+    private final Function<ByteBuf, Object> framing;
+    private final Supplier<Object> last;
     private final Runnable ended;
     private Flow.Subscription subscription;
     private boolean asked;
@@ -27,8 +30,18 @@ final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
 
     /**
      * Creates a writer that calls {@code ended} on the event loop once the whole body is written.
+     *
+     * @param framing wraps a chunk into the message to write
+     * @param last supplies the message that follows the last chunk
      */
-    StreamedBody(ChannelHandlerContext ctx, HttpDeadlines deadlines, Runnable ended) {
+    StreamedBody(
+            ChannelHandlerContext ctx,
+            HttpDeadlines deadlines,
+            Function<ByteBuf, Object> framing,
+            Supplier<Object> last,
+            Runnable ended) {
+        this.framing = framing;
+        this.last = last;
         this.ctx = ctx;
         this.deadlines = deadlines;
         this.ended = ended;
@@ -58,7 +71,7 @@ final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
                     unflushed++;
                     deadlines.writeStarted();
                     ctx.writeAndFlush(
-                                    new DefaultHttpContent(
+                                    framing.apply(
                                             Unpooled.wrappedBuffer(
                                                     piece.toArray(ByteBuffer[]::new))))
                             .addListener(written -> onFlushed());
@@ -98,8 +111,7 @@ final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
                     if (!cancelled) {
                         cancelled = true;
                         deadlines.writeStarted();
-                        ctx.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT)
-                                .addListener(written -> ended.run());
+                        ctx.writeAndFlush(last.get()).addListener(written -> ended.run());
                     }
                 });
     }

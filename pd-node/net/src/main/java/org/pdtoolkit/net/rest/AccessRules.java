@@ -7,6 +7,8 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.ErrorRow;
+import org.pdtoolkit.wire.RequestErrors;
 
 /**
  * The CORS origins and the host allowlist of a port.
@@ -40,6 +42,23 @@ public record AccessRules(Set<String> origins, Set<String> hosts, boolean tls) {
         ErrorCatalogue row = ErrorCatalogue.HOST_NOT_ALLOWED;
         return Optional.of(
                 HttpResponses.plain(row.httpStatus(), row.text(host) + "\n").withError(row));
+    }
+
+    /**
+     * Refuses a WebSocket for a page from another origin, unless {@code origins} names it. A
+     * browser opens one without a CORS check, and presents its client certificate, so {@code *} is
+     * not enough.
+     */
+    Optional<HttpReply> checkWebSocketOrigin(HttpCall call) {
+        String host = call.field("Host").orElse("");
+        ErrorRow row = RequestErrors.WEBSOCKET_ORIGIN;
+        return call.field("Origin")
+                .filter(origin -> origin.equals(ALL) || !origins.contains(origin))
+                .filter(origin -> !origin.replaceFirst("^https?://", "").equalsIgnoreCase(host))
+                .map(
+                        origin ->
+                                HttpResponses.plain(row.httpStatus(), row.text(origin) + "\n")
+                                        .withError(row));
     }
 
     /** Strips the port, and the brackets of an IPv6 address. */

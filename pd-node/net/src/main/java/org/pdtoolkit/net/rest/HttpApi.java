@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.HttpReply;
@@ -25,6 +26,8 @@ public final class HttpApi implements HttpHandler {
                     501, "the PD API is not available: this node runs with --etcd-only\n");
 
     private static final String OLD_GATEWAY = "/v3beta/";
+    private static final Pattern MONITORING =
+            Pattern.compile("/metrics|/health|/(livez|readyz)(/\\w+)?");
 
     /** Decides whether a PD API request is handled locally or forwarded to another member. */
     public interface Dispatcher {
@@ -56,9 +59,23 @@ public final class HttpApi implements HttpHandler {
     @Override
     public CompletionStage<HttpReply> handle(HttpCall call) {
         Optional<HttpReply> refusal = access.checkHost(call);
+        if (refusal.isEmpty() && call.wantsWebSocket()) {
+            refusal = access.checkWebSocketOrigin(call);
+        }
         return refusal.isPresent()
                 ? CompletableFuture.completedFuture(refusal.get())
                 : dispatch(renamed(call)).thenApply(reply -> access.withCorsHeaders(call, reply));
+    }
+
+    /**
+     * Returns the handler for {@code --listen-metrics-urls}, which serves only the metrics and the
+     * health checks. Roles apply as on the client port. The host allowlist does not, as in etcd.
+     */
+    public HttpHandler monitoring() {
+        return call ->
+                MONITORING.matcher(call.rawPath()).matches()
+                        ? router.guarded(call, this::route)
+                        : CompletableFuture.completedFuture(HttpResponses.notFound());
     }
 
     /** Rewrites etcd's former gateway prefix {@code /v3beta/}, which old clients still use. */

@@ -19,6 +19,7 @@ import org.pdtoolkit.kv.KvException;
  */
 public final class BackgroundPool implements AutoCloseable {
     private static final int IDLE_SECONDS = 10;
+    private static final int DRAIN_SECONDS = 2;
 
     private final ThreadPoolExecutor threads;
 
@@ -84,6 +85,17 @@ public final class BackgroundPool implements AutoCloseable {
     /** Rejects new tasks and lets the submitted ones finish. */
     public void shutdown() {
         threads.shutdown();
+    }
+
+    /** Rejects new tasks, drops the queued ones, and waits a limited time for the running ones. */
+    public void drain() {
+        threads.shutdown();
+        threads.getQueue().clear();
+        try {
+            threads.awaitTermination(DRAIN_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Rejects new tasks and interrupts the running ones. */

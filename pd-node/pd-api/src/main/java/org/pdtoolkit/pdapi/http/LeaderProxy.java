@@ -19,7 +19,6 @@ import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.pdapi.access.Audit;
@@ -116,22 +115,21 @@ final class LeaderProxy {
         if (next == urls.size()) {
             return done(HttpResponses.middlewareError(false, ErrorCatalogue.REDIRECT_FAILED));
         }
-        HttpRequest.Builder request;
+        CompletableFuture<HttpResponse<byte[]>> exchange;
         try {
-            request = request(call, urls.get(next));
+            exchange = client.send(urls.get(next) + escapeTarget(call.target()), request(call));
         } catch (IllegalArgumentException unusable) {
             return send(call, urls, next + 1);
         }
-        return client.send(request)
-                .handle(
+        return exchange.handle(
                         (response, failure) ->
                                 failure == null ? done(copy(response)) : send(call, urls, next + 1))
                 .thenCompose(reply -> reply);
     }
 
-    private HttpRequest.Builder request(HttpCall call, String url) {
+    private HttpRequest.Builder request(HttpCall call) {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(Outbound.http(url + escapeTarget(call.target())))
+                HttpRequest.newBuilder()
                         .method(
                                 call.method(),
                                 call.body().length == 0

@@ -10,7 +10,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.pdtoolkit.net.port.LazyHttpClient;
-import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 
@@ -45,16 +44,20 @@ public final class MemberClient {
      * name. The future never fails.
      */
     public CompletableFuture<Boolean> ping(String name, String clientUrl) {
-        HttpRequest.Builder request;
+        CompletableFuture<HttpResponse<Void>> exchange;
         try {
-            request = HttpRequest.newBuilder(Outbound.http(clientUrl + PdApi.V1 + "/ping"));
+            exchange =
+                    client.send(
+                            clientUrl + PdApi.V1 + "/ping",
+                            HttpRequest.newBuilder()
+                                    .timeout(PING_TIMEOUT)
+                                    .header(PdApi.ALLOW_FOLLOWER, "true"),
+                            HttpResponse.BodyHandlers.discarding());
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(false);
         }
-        return client.get()
-                .sendAsync(
-                        request.timeout(PING_TIMEOUT).header(PdApi.ALLOW_FOLLOWER, "true").build(),
-                        HttpResponse.BodyHandlers.discarding())
+        // The copy times out, so that the exchange still finds an address for the next ping.
+        return exchange.copy()
                 // Apply a timeout to the whole exchange, because HttpRequest's timeout covers only
                 // the wait for the response headers.
                 .orTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -68,11 +71,9 @@ public final class MemberClient {
                                                 .orElse(true));
     }
 
-    CompletableFuture<HttpResponse<byte[]>> send(HttpRequest.Builder request) {
-        return client.get()
-                .sendAsync(
-                        request.timeout(REQUEST_TIMEOUT).build(),
-                        HttpResponse.BodyHandlers.ofByteArray());
+    CompletableFuture<HttpResponse<byte[]>> send(String url, HttpRequest.Builder request) {
+        return client.send(
+                url, request.timeout(REQUEST_TIMEOUT), HttpResponse.BodyHandlers.ofByteArray());
     }
 
     /**
@@ -86,10 +87,7 @@ public final class MemberClient {
             throws IOException, InterruptedException {
         String url = (tls.isPresent() ? "https://" : "http://") + target;
         CompletableFuture<HttpResponse<byte[]>> exchange =
-                client.get()
-                        .sendAsync(
-                                HttpRequest.newBuilder(Outbound.http(url)).build(),
-                                head -> new LimitedBody(bytesMax));
+                client.send(url, HttpRequest.newBuilder(), head -> new LimitedBody(bytesMax));
         try {
             HttpResponse<byte[]> response = exchange.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (response.statusCode() != 200) {

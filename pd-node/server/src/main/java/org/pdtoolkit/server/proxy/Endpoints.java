@@ -1,7 +1,9 @@
 package org.pdtoolkit.server.proxy;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,6 +12,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.MemberUrl;
 
 /**
@@ -30,7 +33,7 @@ final class Endpoints {
     /** One client URL of a member. */
     static final class Endpoint {
         private final URI url;
-        private volatile InetSocketAddress address;
+        private volatile List<InetSocketAddress> addresses;
         private volatile boolean failed;
         private volatile long failedAtNanos;
 
@@ -41,12 +44,19 @@ final class Endpoints {
         /** Resolves the host name; may block. */
         private Endpoint resolved() {
             MemberUrl place = MemberUrl.of(url.toString());
-            address = new InetSocketAddress(place.host(), place.port());
+            try {
+                addresses =
+                        Stream.of(InetAddress.getAllByName(place.host()))
+                                .map(address -> new InetSocketAddress(address, place.port()))
+                                .toList();
+            } catch (UnknownHostException e) {
+                addresses = List.of(InetSocketAddress.createUnresolved(place.host(), place.port()));
+            }
             return this;
         }
 
-        InetSocketAddress address() {
-            return address;
+        List<InetSocketAddress> addresses() {
+            return addresses;
         }
 
         /** Returns the URL: scheme, host and port. */

@@ -1,7 +1,5 @@
 package org.pdtoolkit.server.proxy;
 
-import java.net.ConnectException;
-import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
@@ -22,7 +20,6 @@ import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.LazyHttpClient;
-import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.server.proxy.Endpoints.Endpoint;
 
 /**
@@ -120,7 +117,7 @@ final class HttpForwarder {
                     }
                     LOG.warn("cannot reach member {}: {}", endpoint, CauseChain.describe(cause));
                     endpoints.markFailed(endpoint);
-                    if (repeatable || nothingWasSent(cause)) {
+                    if (repeatable || LazyHttpClient.nothingWasSent(cause)) {
                         attempt(call, repeatable, candidates, index + 1, reply);
                     } else {
                         reply.complete(ProxyReplies.noResponse(index + 1));
@@ -128,13 +125,8 @@ final class HttpForwarder {
                 });
     }
 
-    private static boolean nothingWasSent(Throwable cause) {
-        return cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException;
-    }
-
     private CompletableFuture<HttpResponse<Body>> send(HttpCall call, Endpoint endpoint) {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(Outbound.http(endpoint.url() + call.target()));
+        HttpRequest.Builder request = HttpRequest.newBuilder();
         if (!times.read().isZero()) {
             request.timeout(times.read().plus(times.dial()).plus(times.write()));
         }
@@ -146,7 +138,7 @@ final class HttpForwarder {
                 call.method(),
                 call.body().length == 0 ? HttpRequest.BodyPublishers.noBody() : body);
         CompletableFuture<HttpResponse<Body>> exchange =
-                members.get().sendAsync(request.build(), this::body);
+                members.send(endpoint.url() + call.target(), request, this::body);
         body.watch(timer, times.write(), () -> exchange.cancel(true));
         return exchange;
     }

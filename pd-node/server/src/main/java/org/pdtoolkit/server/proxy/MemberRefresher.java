@@ -84,7 +84,7 @@ final class MemberRefresher implements AutoCloseable {
 
     private void run() {
         // Create the HTTP client here rather than on the event loop of the first request.
-        members.get();
+        members.prepare();
         try {
             while (true) {
                 poll();
@@ -150,10 +150,10 @@ final class MemberRefresher implements AutoCloseable {
 
     private Urls fetchFromPeerUrl(String url) throws IOException, InterruptedException {
         CompletableFuture<HttpResponse<byte[]>> exchange =
-                members.get()
-                        .sendAsync(
-                                HttpRequest.newBuilder(Outbound.http(url + "/members")).build(),
-                                HttpResponse.BodyHandlers.ofByteArray());
+                members.send(
+                        url + "/members",
+                        HttpRequest.newBuilder(),
+                        HttpResponse.BodyHandlers.ofByteArray());
         HttpResponse<byte[]> response;
         try {
             response = exchange.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

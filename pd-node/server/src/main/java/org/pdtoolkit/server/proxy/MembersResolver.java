@@ -4,6 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.StatusOr;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.server.proxy.Endpoints.Endpoint;
@@ -41,7 +42,7 @@ final class MembersResolver extends NameResolver {
         for (Endpoint endpoint : endpoints.usableFirst()) {
             groups.add(
                     new EquivalentAddressGroup(
-                            endpoint.address(),
+                            List.<SocketAddress>copyOf(endpoint.addresses()),
                             Attributes.newBuilder()
                                     .set(
                                             EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE,

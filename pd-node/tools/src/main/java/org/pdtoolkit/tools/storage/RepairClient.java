@@ -8,9 +8,7 @@ import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.URI;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -25,13 +23,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.peer.MemberHttp;
 import org.pdtoolkit.member.peer.PeerHttpClient;
 import org.pdtoolkit.member.peer.PeerHttpClient.Listing;
 import org.pdtoolkit.net.grpc.MemberChannels;
@@ -56,7 +54,7 @@ final class RepairClient implements RepairTarget, AutoCloseable {
     private static final int RETRY_SECONDS = 30;
 
     private static final int PAUSE_MILLIS = 500;
-    private static final int IDENTITY_BYTES_MAX = 1 << 20;
+
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -178,46 +176,42 @@ final class RepairClient implements RepairTarget, AutoCloseable {
     @Override
     public History history() {
         try {
-            HttpURLConnection call = identityCall();
-            try {
-                int status = call.getResponseCode();
-                if (status == HttpURLConnection.HTTP_NOT_FOUND
-                        || status == HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
-                    return History.NONE;
-                }
-                byte[] body = call.getInputStream().readNBytes(IDENTITY_BYTES_MAX);
-                if (JsonTree.parse(Bytes.wrap(body)) instanceof Map<?, ?> identity
-                        && identity.get("history") instanceof Map<?, ?> fields) {
-                    return new History(
-                            Long.parseUnsignedLong(String.valueOf(fields.get("id"))),
-                            Long.parseUnsignedLong(String.valueOf(fields.get("predecessor"))),
-                            History.Origin.valueOf(
-                                    String.valueOf(fields.get("origin")).toUpperCase(Locale.ROOT)),
-                            Instant.parse(String.valueOf(fields.get("started"))).toEpochMilli());
-                }
-                throw new IOException("the response has no history");
-            } finally {
-                call.disconnect();
+            MemberHttp.Reply reply = identity();
+            int status = reply.status();
+            if (status == HttpURLConnection.HTTP_NOT_FOUND
+                    || status == HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
+                return History.NONE;
             }
+            if (status != HttpURLConnection.HTTP_OK) {
+                throw new IOException("HTTP status " + status);
+            }
+            if (JsonTree.parse(Bytes.wrap(reply.body())) instanceof Map<?, ?> identity
+                    && identity.get("history") instanceof Map<?, ?> fields) {
+                return new History(
+                        Long.parseUnsignedLong(String.valueOf(fields.get("id"))),
+                        Long.parseUnsignedLong(String.valueOf(fields.get("predecessor"))),
+                        History.Origin.valueOf(
+                                String.valueOf(fields.get("origin")).toUpperCase(Locale.ROOT)),
+                        Instant.parse(String.valueOf(fields.get("started"))).toEpochMilli());
+            }
+            throw new IOException("the response has no history");
+
         } catch (IOException | IllegalArgumentException | DateTimeException e) {
             throw refused("read the history", Status.UNAVAILABLE.withCause(e).asRuntimeException());
         }
     }
 
-    private HttpURLConnection identityCall() throws IOException {
-        URL url = URI.create(endpoint).resolve("/pd/api/v1/admin/identity").toURL();
-        HttpURLConnection call = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
-        call.setConnectTimeout(PEER_TIMEOUT_MILLIS);
-        call.setReadTimeout((int) TimeUnit.SECONDS.toMillis(CALL_SECONDS));
-        if (headers.containsKey(AUTHORIZATION)) {
-            call.setRequestProperty("Authorization", headers.get(AUTHORIZATION));
-        }
-        if (call instanceof HttpsURLConnection secure) {
-            TlsSettings.toClientPorts(config)
-                    .map(files -> TlsContexts.jdkClient(files).getSocketFactory())
-                    .ifPresent(secure::setSSLSocketFactory);
-        }
-        return call;
+    private MemberHttp.Reply identity() throws IOException {
+        return MemberHttp.send(
+                URI.create(endpoint),
+                "GET /pd/api/v1/admin/identity",
+                headers.containsKey(AUTHORIZATION)
+                        ? Map.of("Authorization", headers.get(AUTHORIZATION))
+                        : Map.of(),
+                TlsSettings.toClientPorts(config)
+                        .map(files -> TlsContexts.jdkClient(files).getSocketFactory())
+                        .orElse(null),
+                (int) TimeUnit.SECONDS.toMillis(CALL_SECONDS));
     }
 
     private ClusterGrpc.ClusterBlockingStub stub() {

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
+import org.pdtoolkit.net.port.FiniteBody;
 import org.pdtoolkit.net.rest.GoJson;
 
 /**
  * Streams a JSON object whose last field is a long list, one chunk at a time as the client reads.
  */
-final class JsonListPublisher<T> implements Flow.Publisher<List<ByteBuffer>> {
+final class JsonListPublisher<T> implements FiniteBody {
     /** Elements per chunk; about 100 KiB. */
     static final int CHUNK_ELEMENTS = 256;
 

@@ -23,7 +23,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.net.port.LazyHttpClient;
-import org.pdtoolkit.net.port.Outbound;
+import org.pdtoolkit.raft.Entry;
 import org.pdtoolkit.server.start.discovery.KeysReply.Node;
 
 /**
@@ -111,14 +111,13 @@ final class TokenUrlRegistry implements Registry {
     @Override
     public void register(Entry entry) throws RegistryUnavailableException {
         String form = "value=" + URLEncoder.encode(entry.text(), StandardCharsets.UTF_8);
-        HttpRequest request =
-                HttpRequest.newBuilder(Outbound.http(url + "/" + entry.id() + "?prevExist=false"))
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder()
                         .header("Content-Type", "application/x-www-form-urlencoded")
-                        .PUT(HttpRequest.BodyPublishers.ofString(form))
-                        .build();
+                        .PUT(HttpRequest.BodyPublishers.ofString(form));
         KeysReply reply;
         try {
-            reply = send(request, timeouts.answer());
+            reply = send("/" + entry.id() + "?prevExist=false", request, timeouts.answer());
         } catch (RegistryUnavailableException e) {
             unanswered = true;
             throw e;
@@ -136,15 +135,11 @@ final class TokenUrlRegistry implements Registry {
 
     @Override
     public void awaitChange(long index) throws RegistryUnavailableException {
-        HttpRequest request =
-                HttpRequest.newBuilder(
-                                Outbound.http(
-                                        url + "?wait=true&recursive=true&waitIndex=" + (index + 1)))
-                        .build();
+        String query = "?wait=true&recursive=true&waitIndex=" + (index + 1);
         long begin = System.nanoTime();
         KeysReply reply;
         try {
-            reply = send(request, timeouts.poll());
+            reply = send(query, HttpRequest.newBuilder(), timeouts.poll());
         } catch (EmptyResponseException e) {
             // Servers and load balancers end an idle long poll with an empty response, so treat it
             // as an error only if it came too quickly.
@@ -159,13 +154,13 @@ final class TokenUrlRegistry implements Registry {
     }
 
     private KeysReply get(String path) throws RegistryUnavailableException {
-        return send(HttpRequest.newBuilder(Outbound.http(url + path)).build(), timeouts.answer());
+        return send(path, HttpRequest.newBuilder(), timeouts.answer());
     }
 
-    private KeysReply send(HttpRequest request, Duration within)
+    private KeysReply send(String path, HttpRequest.Builder request, Duration within)
             throws RegistryUnavailableException {
         CompletableFuture<HttpResponse<InputStream>> exchange =
-                client.get().sendAsync(request, HttpResponse.BodyHandlers.ofInputStream());
+                client.send(url + path, request, HttpResponse.BodyHandlers.ofInputStream());
         // Enforce a timeout on the body too, because the HTTP client's own timeout covers only the
         // headers.
         CompletableFuture.delayedExecutor(within.toMillis(), TimeUnit.MILLISECONDS)

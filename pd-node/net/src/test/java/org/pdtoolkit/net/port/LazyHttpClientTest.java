@@ -1,0 +1,109 @@
+package org.pdtoolkit.net.port;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.net.support.Certificates;
+import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
+
+class LazyHttpClientTest {
+    private static final HttpHandler ECHO =
+            call ->
+                    CompletableFuture.completedFuture(
+                            HttpReply.of(200, "text/plain", call.target()));
+
+    /** Sends a write to a name whose first two addresses refuse connections. */
+    private static CompletableFuture<HttpResponse<String>> post(LazyHttpClient client, String url) {
+        return client.send(
+                url + "/a?b=%2F",
+                HttpRequest.newBuilder().POST(HttpRequest.BodyPublishers.ofString("x")),
+                HttpResponse.BodyHandlers.ofString(),
+                host ->
+                        new InetAddress[] {
+                            InetAddress.getByName("127.0.0.1"),
+                            InetAddress.getByName("127.0.0.3"),
+                            InetAddress.getByName("127.0.0.2")
+                        });
+    }
+
+    private static ClientPort listen(int port, Optional<TlsFiles> tls) {
+        return ClientPort.start(
+                List.of(new InetSocketAddress("127.0.0.2", port)), tls, List.of(), ECHO);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost", "tidb_pd_1"})
+    void everyAddressOfANameIsTried(String name) throws Exception {
+        LazyHttpClient client = new LazyHttpClient(Await.LIMIT, builder -> {});
+        int number = Ports.free(1);
+        String url = "http://" + name + ":" + number;
+        try (ClientPort port = listen(number, Optional.empty())) {
+            assertEquals("/a?b=%2F", post(client, url).get().body());
+            assertEquals(1, port.openConnections());
+        }
+    }
+
+    @Test
+    void aNameWithoutAListenerFailsAsNotSent() {
+        LazyHttpClient client = new LazyHttpClient(Await.LIMIT, builder -> {});
+        CompletableFuture<?> response = post(client, "http://localhost:" + Ports.free(1));
+        assertTrue(
+                LazyHttpClient.nothingWasSent(
+                        assertThrows(ExecutionException.class, response::get).getCause()));
+    }
+
+    @Test
+    void theCertificateIsVerifiedAgainstTheName(@TempDir Path directory) throws Exception {
+        assertEquals(200, postWithCertificateFor("localhost", directory));
+        assertInstanceOf(
+                SSLException.class,
+                assertThrows(
+                                ExecutionException.class,
+                                () ->
+                                        postWithCertificateFor(
+                                                "other",
+                                                Files.createDirectory(directory.resolve("other"))))
+                        .getCause());
+    }
+
+    private static int postWithCertificateFor(String name, Path directory) throws Exception {
+        X509Bundle authority = Certificates.authority("CN=authority");
+        X509Bundle node =
+                new CertificateBuilder()
+                        .ecp256()
+                        .subject("CN=node")
+                        .addSanDnsName(name)
+                        .buildIssuedBy(authority);
+        Optional<TlsFiles> tls =
+                Optional.of(new Certificates(authority, node).files(directory, true));
+        LazyHttpClient client =
+                new LazyHttpClient(Await.LIMIT, builder -> TlsContexts.configure(builder, tls));
+        try (ClientPort port = listen(Ports.free(1), tls)) {
+            return post(client, "https://localhost:" + port.addresses().get(0).getPort())
+                    .get()
+                    .statusCode();
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.net.support.Certificates;
+import org.pdtoolkit.net.support.RawHttp;
+import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
+
+/** Tests the flags on which etcd's clients and probes depend, and what they see during a stop. */
+@Tag("slow")
+class ListenersTest {
+    @TempDir Path directory;
+    private final InetSocketAddress clients = Ports.address();
+    private final InetSocketAddress other = Ports.address();
+
+    private static String url(String scheme, InetSocketAddress address) {
+        return scheme + "://127.0.0.1:" + address.getPort();
+    }
+
+    private PdNode start(String clientUrls, String... flags) {
+        return PdNode.start(
+                TestNodes.load(
+                        TestNodes.flags(
+                                "pd1",
+                                directory.resolve("data"),
+                                clientUrls,
+                                TestNodes.url("http"),
+                                List.of(flags))),
+                failure -> {});
+    }
+
+    private ApiClient client() {
+        return new ApiClient(clients, Optional.empty(), Map.of(), () -> "0");
+    }
+
+    private int status(String path) throws IOException {
+        return RawHttp.get(other, path).status();
+    }
+
+    @Test
+    void theMetricsPortServesProbesAndNoData() throws IOException {
+        PdNode node =
+                start(
+                        url("http", clients),
+                        "--listen-metrics-urls=" + url("http", other),
+                        "--host-whitelist=pd",
+                        "--role-admin=user:admin");
+        try (node) {
+            Await.until("readiness", () -> status("/readyz") == 200);
+            for (String path :
+                    List.of("/livez", "/health?serializable=true", "/readyz/data_corruption")) {
+                assertEquals(200, status(path), path);
+            }
+            assertEquals(401, status("/metrics"));
+            for (String path : List.of("/v3/kv/range", "/pd/api/v1/members", "/livez/../version")) {
+                assertEquals(404, status(path), path);
+            }
+        }
+    }
+
+    @Test
+    void theMetricsPortDoesNotWaitForAQuorum() throws IOException {
+        String peer = TestNodes.url("http");
+        List<String> flags =
+                List.of(
+                        "--etcd-only",
+                        "--listen-metrics-urls=" + url("http", other),
+                        "--initial-cluster=pd1=" + peer + ",pd2=" + TestNodes.url("http"));
+        PdNode node =
+                PdNode.start(
+                        TestNodes.load(
+                                TestNodes.flags(
+                                        "pd1", directory, url("http", clients), peer, flags)),
+                        failure -> {});
+        try (node) {
+            assertEquals(200, status("/livez"));
+            assertEquals(200, status("/metrics"));
+        }
+    }
+
+    @Test
+    void eachClientUrlHasItsOwnScheme() throws Exception {
+        TlsFiles files = Certificates.issue().files(directory, true);
+        PdNode node =
+                start(
+                        url("https", clients) + "," + url("http", other),
+                        "--etcd-only",
+                        "--cert=" + directory.resolve("node.pem"),
+                        "--key=" + directory.resolve("node.key"));
+        try (node;
+                ApiClient secure =
+                        new ApiClient(clients, Optional.of(files), Map.of(), () -> "0")) {
+            assertEquals(200, status("/version"));
+            secure.require("GET /version", "");
+            assertEquals(400, RawHttp.get(clients, "/version").status());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 300})
+    void maxTxnOpsLimitsClientsButNotPd(int limit) {
+        PdNode node = start(url("http", clients), "--max-txn-ops=" + limit);
+        try (node;
+                ApiClient client = client()) {
+            String cluster = TestNodes.awaitClusterId(client);
+            try (ApiClient store =
+                    new ApiClient(clients, Optional.empty(), Map.of(), () -> cluster)) {
+                TestNodes.awaitOk(store, "pdpb.PD/Bootstrap", TestNodes.BOOTSTRAP);
+            }
+            StringBuilder puts = new StringBuilder();
+            for (int i = 0; i < limit; i++) {
+                puts.append("success { request_put { key: 'k" + i + "' } } ");
+            }
+            client.require("etcdserverpb.KV/Txn", puts.toString());
+            String refused =
+                    client.call(
+                                    "etcdserverpb.KV/Txn",
+                                    puts + "success { request_put { key: 'x' } }")
+                            .text();
+            assertTrue(refused.contains("too many operations"), refused);
+        }
+    }
+
+    @Test
+    void aStoppingMemberGivesOnlyErrorsThatClientsRetry() throws InterruptedException {
+        Map<String, String> calls =
+                Map.of(
+                        "etcdserverpb.KV/Put",
+                        "key: 'a'",
+                        "etcdserverpb.KV/Range",
+                        "key: 'a' range_end: 'z' serializable: true",
+                        "etcdserverpb.KV/Txn",
+                        "success { request_range { key: 'a' } }",
+                        "etcdserverpb.Lease/LeaseTimeToLive",
+                        "ID: 1",
+                        "etcdserverpb.Maintenance/Hash",
+                        "",
+                        "pdpb.PD/LoadGlobalConfig",
+                        "config_path: '/global/config/'");
+        Set<String> errors = ConcurrentHashMap.newKeySet();
+        CountDownLatch running = new CountDownLatch(calls.size());
+        AtomicBoolean stopped = new AtomicBoolean();
+        List<Thread> threads = new ArrayList<>();
+        PdNode node = start(url("http", clients));
+        try (node) {
+            calls.forEach(
+                    (method, request) ->
+                            threads.add(
+                                    new Thread(
+                                            () -> {
+                                                try (ApiClient client = client()) {
+                                                    TestNodes.awaitOk(client, method, request);
+                                                    running.countDown();
+                                                    while (!stopped.get()) {
+                                                        ApiClient.Response response =
+                                                                client.call(method, request);
+                                                        if (!response.ok()
+                                                                && !response.text()
+                                                                        .contains("UNAVAILABLE")) {
+                                                            errors.add(
+                                                                    method
+                                                                            + ": "
+                                                                            + response.text());
+                                                        }
+                                                    }
+                                                }
+                                            })));
+            threads.forEach(Thread::start);
+            assertTrue(running.await(Await.SECONDS, TimeUnit.SECONDS));
+        } finally {
+            stopped.set(true);
+        }
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        assertEquals(Set.of(), errors);
+    }
+}
