@@ -189,6 +189,33 @@ class HotMapTest {
     }
 
     @Test
+    void aNewTableIsNotHotBeforeItWasSplitOffTheLastRegion() {
+        members(pd2, pd2.url());
+        pd2.on(
+                HEAT,
+                200,
+                """
+      {"member":"pd2","now":%d,"keys":["","%s","%s"],"samples":[
+       {"since":%d,"until":%d,"ranges":[[0,3,0,0,1],[1,1,%d,0,1]]},
+       {"since":%5$d,"until":%d,"ranges":[[0,3,0,0,1],[1,1,0,0,1],[2,1,%6$d,0,1]]}],
+       "periods":[{"since":%4$d,"until":%7$d}],"gaps":[]}"""
+                        .formatted(
+                                minute(90),
+                                hex("t45"),
+                                hex("t47"),
+                                minute(0),
+                                minute(30),
+                                HOT,
+                                minute(60)));
+        assertEquals(
+                List.of(
+                        "[\"(start)\",[0,0]]",
+                        "[\"t45\",[" + HOT + ",0]]",
+                        "[\"t47\",[0," + HOT + "]]"),
+                lines(HOUR + " --jq .rows[]|[.label,.bytes_per_second]"));
+    }
+
+    @Test
     void thePeriodOfAMemberThatIsDownIsMissingAndNotIdle() {
         members(pd2, pd2.url(), PdServer.unusedUrl());
         secondHalf(pd2);

@@ -97,7 +97,7 @@ class SchemaTest {
         tried.addAll(List.of("member reload", "kv get", "debug bundle"));
         tried.addAll(List.of("config export", "config diff", "config apply"));
         tried.addAll(List.of("store maintenance", "store restart"));
-        tried.add("hot map");
+        tried.addAll(List.of("hot map", "table", "table DB.TABLE"));
         assertEquals(schemas.keySet(), tried);
 
         lines.forEach(this::assertFits);
@@ -233,7 +233,7 @@ class SchemaTest {
      * Validates against the subset of JSON Schema that pdctl uses. An unknown keyword fails the
      * test.
      */
-    private static void check(String at, Object schema, Object value, List<String> wrong) {
+    static void check(String at, Object schema, Object value, List<String> wrong) {
         ((Map<?, ?>) schema)
                 .forEach(
                         (word, rule) -> {

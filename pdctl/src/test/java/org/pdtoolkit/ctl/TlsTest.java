@@ -150,6 +150,29 @@ class TlsTest {
     }
 
     @Test
+    void tidbIsVerifiedLikePdAndGetsTheClientCertificate() {
+        try (PdServer tidb = PdServer.startTls(serverContext, true)) {
+            tidb.on("GET /status", 200, "{\"version\":\"8\"}").on("GET /schema", 200, "[]");
+            String line =
+                    "-u "
+                            + PdServer.unusedUrl().replace("http", "https")
+                            + " --tidb "
+                            + tidb.hostAndPort()
+                            + " table shop --cert "
+                            + file("client.crt")
+                            + " --key "
+                            + file("client.key")
+                            + " --cacert ";
+            Cli trusted = Cli.run((line + file("server.crt")).split(" "));
+            assertTrue(trusted.err().contains("database shop does not exist"), trusted.err());
+            int requests = tidb.requests().size();
+            Cli untrusted = Cli.run((line + file("client.crt")).split(" "));
+            assertEquals(4, untrusted.exit(), untrusted.err());
+            assertEquals(requests, tidb.requests().size());
+        }
+    }
+
+    @Test
     void anUntrustedServerIsRefusedWithTheFlagToUse() {
         try (PdServer pd = PdServer.startTls(serverContext, false)) {
             Cli cli = health(pd);

@@ -24,6 +24,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tools.simulator.SimSchema;
+import org.pdtoolkit.tools.simulator.SimTidb;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
@@ -34,10 +36,12 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
  * The program of {@code scripts/bench/ok-to-stop}: runs pdctl against a server with many regions,
  * and measures the latency of timestamps and store heartbeats meanwhile.
  *
- * <p>Arguments: pdctl, regions, stores, rounds, and then NAME:PORT for each server.
+ * <p>Arguments: pdctl, regions, stores, rounds, tables (0 to measure ok-to-stop), and then
+ * NAME:PORT for each server.
  */
 public final class OutageBench {
-    private static final int FIRST_SERVER_ARGUMENT = 4;
+    private static final int FIRST_SERVER_ARGUMENT = 5;
+    private static final int TABLES_PER_DATABASE = 1_000;
     private static final long TICK_MILLIS = 10;
     private static final long STORE_HEARTBEAT_MILLIS = 10_000;
 
@@ -74,7 +78,8 @@ public final class OutageBench {
                         endpoints.channel(bench.url),
                         Integer.parseInt(arguments[1]),
                         Integer.parseInt(arguments[2]),
-                        Integer.parseInt(arguments[3]));
+                        Integer.parseInt(arguments[3]),
+                        Integer.parseInt(arguments[4]));
             } finally {
                 bench.threads.shutdownNow();
             }
@@ -83,9 +88,15 @@ public final class OutageBench {
         System.out.println(json);
     }
 
-    private void run(Channel channel, int regions, int stores, int rounds) throws Exception {
+    private void run(Channel channel, int regions, int stores, int rounds, int tables)
+            throws Exception {
         System.err.printf("bench: sending %d regions to %s%n", regions, name);
-        RegionLoader loader = RegionLoader.fill(channel, regions, stores);
+        RegionLoader loader =
+                RegionLoader.fill(
+                        channel,
+                        regions,
+                        stores,
+                        tables == 0 ? Integer.MAX_VALUE : regions / tables);
         loader.reportStores();
         List<Future<Void>> load =
                 List.of(
@@ -97,12 +108,40 @@ public final class OutageBench {
         // The first run compiles the server's code and the probes.
         pdctl("store ok-to-stop 1 --no-wait");
         measure("idle", 1, () -> sleep(IDLE_MILLIS));
-        measure("one_store", rounds, () -> pdctl("store ok-to-stop 1"));
-        measure("zone", rounds, () -> pdctl("store ok-to-stop --label zone=z1"));
-        measure("no_wait", rounds, () -> pdctl("store ok-to-stop 1 --no-wait"));
+        if (tables == 0) {
+            measure("one_store", rounds, () -> pdctl("store ok-to-stop 1"));
+            measure("zone", rounds, () -> pdctl("store ok-to-stop --label zone=z1"));
+            measure("no_wait", rounds, () -> pdctl("store ok-to-stop 1 --no-wait"));
+        } else {
+            measureTables(tables, rounds);
+        }
         running.set(false);
         for (Future<Void> each : load) {
             each.get();
+        }
+    }
+
+    private void measureTables(int count, int rounds) throws Exception {
+        List<SimSchema.Table> tables = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            tables.add(
+                    new SimSchema.Table(
+                            RegionLoader.FIRST_TABLE + i,
+                            "db" + i / TABLES_PER_DATABASE,
+                            "table" + i,
+                            "idx",
+                            List.of()));
+        }
+        SimSchema.Table middle = tables.get(count / 2);
+        SimTidb tidb = new SimTidb(List.of(url), new SimSchema(tables));
+        try (tidb) {
+            measure(
+                    "one_table",
+                    rounds,
+                    () -> pdctl("table " + middle.database() + "." + middle.name()));
+            // With --databases, pdctl fails if it finds no TiDB.
+            measure("databases", 1, () -> pdctl("table --databases"));
+            measure("tables", rounds, () -> pdctl("table --names"));
         }
     }
 

@@ -6,6 +6,8 @@ import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.region.EncodedKey;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
@@ -31,13 +33,16 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
 final class RegionLoader {
     private static final int REPLICAS = 3;
     private static final long FIRST_ID = 100;
+    static final long FIRST_TABLE = 100;
 
     private final Channel channel;
     private final int regions;
     private final int stores;
+    private final int regionsPerTable;
     private final RequestHeader header;
 
-    private RegionLoader(Channel channel, int regions, int stores) {
+    private RegionLoader(Channel channel, int regions, int stores, int regionsPerTable) {
+        this.regionsPerTable = regionsPerTable;
         this.stores = stores;
         this.channel = channel;
         this.regions = regions;
@@ -54,7 +59,13 @@ final class RegionLoader {
 
     static RegionLoader fill(Channel channel, int regions, int stores)
             throws InterruptedException, StatusException {
-        RegionLoader loader = new RegionLoader(channel, regions, stores);
+        return fill(channel, regions, stores, Integer.MAX_VALUE);
+    }
+
+    /** Fills a cluster whose regions belong to consecutive tables from {@link #FIRST_TABLE} on. */
+    static RegionLoader fill(Channel channel, int regions, int stores, int regionsPerTable)
+            throws InterruptedException, StatusException {
+        RegionLoader loader = new RegionLoader(channel, regions, stores, regionsPerTable);
         loader.bootstrap();
         loader.reportStores();
         for (int store = 0; store < stores; store++) {
@@ -90,11 +101,30 @@ final class RegionLoader {
         if (index == 0) {
             return ByteString.EMPTY;
         }
-        ByteBuffer row = ByteBuffer.allocate(24).put((byte) 't').putLong(Long.MIN_VALUE + 100);
+        ByteBuffer row =
+                ByteBuffer.allocate(24).put((byte) 't').putLong(Long.MIN_VALUE + FIRST_TABLE);
         row.put((byte) '_').put((byte) 'r').putLong(Long.MIN_VALUE + index * 1_000_000L);
         ByteBuffer key = ByteBuffer.allocate(27);
         key.put(row.array(), 0, 8).put((byte) 0xff).put(row.array(), 8, 8).put((byte) 0xff);
         return ByteString.copyFrom(key.put(row.array(), 16, 8).put((byte) 0xfa).array());
+    }
+
+    /** Like {@link #startKey}, but the first region of each later table starts at its prefix. */
+    private ByteString boundary(int index) {
+        if (index < regionsPerTable) {
+            return startKey(index);
+        }
+        Bytes key =
+                Bytes.utf8("t")
+                        .concat(
+                                Bytes.ofLong(
+                                        Long.MIN_VALUE + FIRST_TABLE + index / regionsPerTable));
+        if (index % regionsPerTable != 0) {
+            key =
+                    key.concat(Bytes.utf8("_r"))
+                            .concat(Bytes.ofLong(Long.MIN_VALUE + index * 1_000_000L));
+        }
+        return ByteString.copyFrom(EncodedKey.encode(key).toArray());
     }
 
     private PDGrpc.PDBlockingStub pd() {
@@ -133,8 +163,8 @@ final class RegionLoader {
         Region.Builder region =
                 Region.newBuilder()
                         .setId(id(index))
-                        .setStartKey(startKey(index))
-                        .setEndKey(startKey((index + 1) % regions))
+                        .setStartKey(boundary(index))
+                        .setEndKey(boundary((index + 1) % regions))
                         .setRegionEpoch(RegionEpoch.newBuilder().setVersion(50).setConfVer(5));
         for (int zone = 0; zone < REPLICAS; zone++) {
             region.addPeers(peer(index, zone));

@@ -19,6 +19,8 @@ final class HttpExchange {
     private static final int BODY_BYTES_MAX = 256 << 20;
     private static final int PROXY_LOGIN_REQUIRED = 407;
 
+    private static final int ERROR_BYTES_MAX = 1 << 20;
+
     private final Dialer dial;
     private final Credentials credentials;
 
@@ -54,7 +56,13 @@ final class HttpExchange {
                 reader.read(answer);
                 return new Response(endpoint, status, "", ErrorDetails.NONE);
             }
-            return new Response(endpoint, status, text(answer), answer.error());
+            // A caller that streams has its own bound on memory, which an error must not exceed.
+            String body =
+                    reader == null
+                            ? text(answer)
+                            : new String(
+                                    answer.readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8);
+            return new Response(endpoint, status, body, answer.error());
         } catch (SSLException e) {
             throw dial.explain(endpoint, e);
         }

@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -169,7 +170,15 @@ final class NameCache {
         } catch (CtlException e) {
             Cancellation.check();
             tidb.forget();
-            suspend(tidb.noteFor(e));
+            boolean none = e.exit() == ExitCode.NOT_FOUND;
+            String brief =
+                    none
+                            ? "no TiDB is registered in PD; see --tidb"
+                            : "TiDB cannot be read; 'pdctl table' shows why";
+            suspend(
+                    quick && !tidb.connection().isOffline()
+                            ? "no table names: " + brief
+                            : tidb.noteFor(e));
             return false;
         } finally {
             usedNanos += clock.getAsLong() - start;

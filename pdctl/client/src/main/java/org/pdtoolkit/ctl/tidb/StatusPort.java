@@ -183,7 +183,7 @@ final class StatusPort implements Schema {
                 path,
                 body -> {
                     try (JsonParser parser = JSON.createParser(body)) {
-                        parser.nextToken();
+                        first(parser);
                         document[0] = value(parser, new int[1]);
                     }
                 });
@@ -196,7 +196,7 @@ final class StatusPort implements Schema {
                 path,
                 body -> {
                     try (JsonParser parser = JSON.createParser(body)) {
-                        parser.nextToken();
+                        first(parser);
                         while (parser.nextToken() != null) {
                             if (parser.currentToken() == JsonToken.START_OBJECT) {
                                 Object item = value(parser, new int[1]);
@@ -208,6 +208,12 @@ final class StatusPort implements Schema {
                         }
                     }
                 });
+    }
+
+    private static void first(JsonParser parser) throws IOException {
+        if (parser.nextToken() == null) {
+            throw new IOException("the response is empty");
+        }
     }
 
     private static Object value(JsonParser parser, int[] count) throws IOException {

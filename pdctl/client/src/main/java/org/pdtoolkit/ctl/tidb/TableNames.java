@@ -38,7 +38,8 @@ public final class TableNames {
     private static final Pattern KEY =
             Pattern.compile("t\\d+(?:_([ri])(-?\\d{1,19})?(\\(.*\\))?)?", Pattern.DOTALL);
     private static final Pattern TABLE = Pattern.compile("\\btable (\\d{1,18})\\b");
-    private static final Pattern REGION = Pattern.compile("\\bregion (\\d{1,18})\\b");
+    private static final Pattern REGION =
+            Pattern.compile("\\b(?:region|regions?, such as) (\\d{1,18})\\b");
     private static final Pattern HEX_KEY =
             Pattern.compile("\\b7480\\p{XDigit}{12}[Ff]{2}(?:\\p{XDigit}{2}){9,}+\\b");
 
@@ -68,6 +69,11 @@ public final class TableNames {
                         tidb,
                         new NameCache(tidb, false, NameCache.background(), notes, System::nanoTime))
                 : this;
+    }
+
+    /** Returns names for a background task, which waits for each lookup and prints no note. */
+    public TableNames waiting() {
+        return isOn() ? of(tidb, false, note -> {}) : this;
     }
 
     public boolean isOn() {

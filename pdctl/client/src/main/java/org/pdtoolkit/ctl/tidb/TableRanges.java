@@ -90,14 +90,13 @@ public final class TableRanges {
 
     /** Passes each region of the table to {@code action} once, in key order. */
     public void scan(PdClient client, Consumer<Region> action) {
-        long[] previous = {0};
+        List<KeySpan> previous = new ArrayList<>(1);
         for (KeySpan span : spans()) {
             RegionScan.in(
                     client,
                     span,
                     region -> {
-                        if (region.id() != previous[0] && overlaps(region.span())) {
-                            previous[0] = region.id();
+                        if (isNext(previous, region.span())) {
                             action.accept(region);
                         }
                     });
@@ -107,17 +106,30 @@ public final class TableRanges {
     /** Returns the totals of the table's regions, in runs that lie within one index. */
     public List<RegionRun> runs(PdClient client, Consumer<String> progress) {
         List<RegionRun> runs = new ArrayList<>();
+        List<KeySpan> previous = new ArrayList<>(1);
         for (KeySpan span : spans()) {
             for (RegionRun run :
                     RegionRuns.read(client, span, TableKeys.INDEX_PREFIX_BYTES, progress)) {
-                boolean repeated =
-                        !runs.isEmpty() && runs.get(runs.size() - 1).span().equals(run.span());
-                if (!repeated && overlaps(run.span())) {
+                if (isNext(previous, run.span())) {
                     runs.add(run);
                 }
             }
         }
         return runs;
+    }
+
+    /**
+     * Returns whether a span has keys of the table and reaches beyond the previous one, which it
+     * then replaces. One region can be in the responses for several ranges.
+     */
+    private boolean isNext(List<KeySpan> previous, KeySpan span) {
+        boolean repeated =
+                !previous.isEmpty() && new KeySpan(Bytes.EMPTY, previous.get(0).end()).covers(span);
+        if (repeated || !overlaps(span)) {
+            return false;
+        }
+        previous.clear();
+        return previous.add(span);
     }
 
     /**

@@ -111,7 +111,7 @@ public final class Tidb {
     }
 
     String noteFor(CtlException failure) {
-        return "tables are shown by id: "
+        return "no table names: "
                 + failure.getMessage()
                 + (connection.isOffline() ? "" : "; " + HINT);
     }

@@ -64,7 +64,7 @@ public final class TopCommand {
             throw first.failure();
         }
         Connection patient = call.client(DETAIL_TIMEOUT).connection();
-        TopOverview overview = new TopOverview(first, patient, pause);
+        TopOverview overview = new TopOverview(first, patient, pause, call.names());
         if (console.tty().out() && !call.flag(ONCE)) {
             follow(call, poller, overview, pause);
             return;

@@ -7,6 +7,7 @@ import java.util.Locale;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.model.ClusterState.Store;
 import org.pdtoolkit.ctl.render.Sections;
+import org.pdtoolkit.ctl.tidb.TableNames;
 
 /** The first view of {@code top}: the latest sample, and the order and selection of its stores. */
 final class TopOverview implements TopView {
@@ -22,14 +23,16 @@ final class TopOverview implements TopView {
 
     private final Connection connection;
     private final Duration interval;
+    private final TableNames names;
     private final TopCursor cursor = new TopCursor();
     private final TopHistory history = new TopHistory();
     private TopSample sample;
     private Order order = Order.ID;
     private TopFilter filter = TopFilter.NONE;
 
-    /** The connection and the interval are for the views that this one opens. */
-    TopOverview(TopSample first, Connection connection, Duration interval) {
+    /** The connection, the interval and the names are for the views that this one opens. */
+    TopOverview(TopSample first, Connection connection, Duration interval, TableNames names) {
+        this.names = names;
         this.sample = first;
         this.connection = connection;
         this.interval = interval;
@@ -91,7 +94,7 @@ final class TopOverview implements TopView {
     @Override
     public TopView open() {
         String id = cursor.pick(ids());
-        return id == null ? null : new TopStoreView(id, connection, interval);
+        return id == null ? null : new TopStoreView(id, connection, interval, names.waiting());
     }
 
     @Override

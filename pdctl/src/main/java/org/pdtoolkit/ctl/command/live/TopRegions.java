@@ -78,7 +78,7 @@ record TopRegions(List<Row> rows, long total, long matching) {
                     : "follower";
         }
 
-        boolean matches(TopFilter filter, String store) {
+        boolean matches(TopFilter filter, String store, TableNames names) {
             return filter.isEmpty()
                     || filter.matches(
                             id,
@@ -87,11 +87,13 @@ record TopRegions(List<Row> rows, long total, long matching) {
                                     role(store),
                                     start(TableNames.NONE),
                                     end(TableNames.NONE),
+                                    names.tableOf(region.startKey()),
                                     RegionText.peers(region)));
         }
     }
 
-    static TopRegions read(PdClient client, String store, Order order, TopFilter filter) {
+    static TopRegions read(
+            PdClient client, String store, Order order, TopFilter filter, TableNames names) {
         Comparator<Row> comparator = order.comparator();
         PriorityQueue<Row> first = new PriorityQueue<>(comparator.reversed());
         long[] counts = new long[2];
@@ -107,7 +109,7 @@ record TopRegions(List<Row> rows, long total, long matching) {
                             (region, count) -> {
                                 counts[0]++;
                                 Row row = Row.of(region);
-                                if (row.matches(filter, store)) {
+                                if (row.matches(filter, store, names)) {
                                     counts[1]++;
                                     keep(first, row);
                                 }

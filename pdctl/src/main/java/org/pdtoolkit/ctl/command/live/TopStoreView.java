@@ -22,12 +22,14 @@ final class TopStoreView implements TopView {
     private final String store;
     private final Connection connection;
     private final Duration interval;
+    private final TableNames filterNames;
     private final TopCursor cursor = new TopCursor();
     private Order order = Order.KEY;
     private TopFilter filter = TopFilter.NONE;
     private TopRead<TopRegions> read;
 
-    TopStoreView(String store, Connection connection, Duration interval) {
+    TopStoreView(String store, Connection connection, Duration interval, TableNames filterNames) {
+        this.filterNames = filterNames;
         this.store = store;
         this.connection = connection;
         this.interval = interval;
@@ -36,7 +38,7 @@ final class TopStoreView implements TopView {
 
     private TopRead<TopRegions> start(Order by, TopFilter only) {
         PdClient client = new PdClient(connection);
-        return new TopRead<>(() -> TopRegions.read(client, store, by, only), interval);
+        return new TopRead<>(() -> TopRegions.read(client, store, by, only, filterNames), interval);
     }
 
     /** Reads again, because another order or filter selects other regions from a long list. */

@@ -65,11 +65,7 @@ final class HotMapCommand {
                         List.of("20", "40", "128"))
                 .option(SVG, "FILE", "also save the map as an SVG image")
                 .about(
-                        "A row is a key range, named by its first key. Without table names,"
-                                + " t45 is table 45, t45_r7"
-                                + " its row 7, t45_i2 its index 2, x3/ keyspace 3. A cell is the"
-                                + " peak rate of its busiest region, or '?' without data. On"
-                                + " pd-server, only hot regions appear.",
+                        "A cell is a range's busiest region; pd-server has only hot ones.",
                         TimeParser.HELP)
                 .example(
                         "pdctl hot map --since 6h --svg map.svg",

@@ -35,7 +35,8 @@ class TopNavigationTest {
     private final PdServer pd = PdServer.start();
     private final Connection connection =
             new Connection(Endpoint.parseList(pd.url()), "", "", "", LONG);
-    private final TopOverview overview = new TopOverview(sample(1, 0), connection, LONG);
+    private final TopOverview overview =
+            new TopOverview(sample(1, 0), connection, LONG, TableNames.NONE);
     private final TopControls controls = new TopControls(overview);
 
     @AfterEach

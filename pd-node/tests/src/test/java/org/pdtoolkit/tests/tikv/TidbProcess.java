@@ -1,0 +1,110 @@
+package org.pdtoolkit.tests.tikv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
+
+/** One tidb-server on loopback, with the playground's configuration. Needs the mysql client. */
+final class TidbProcess implements AutoCloseable {
+    private static final Path CONFIG =
+            Path.of("../../scripts/playground-tidb.toml").toAbsolutePath();
+    private static final Duration BOOTSTRAP_TIMEOUT = Duration.ofMinutes(10);
+
+    private final int port = Ports.free(2);
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final Process process;
+
+    TidbProcess(String binary, Path directory, List<String> pdUrls) throws IOException {
+        Files.createDirectories(directory);
+        ProcessBuilder builder =
+                new ProcessBuilder(
+                        binary,
+                        "--config=" + CONFIG,
+                        "--store=tikv",
+                        "--path=" + String.join(",", pdUrls).replace("http://", ""),
+                        "--host=127.0.0.1",
+                        "--advertise-address=127.0.0.1",
+                        "-P=" + port,
+                        "--status-host=127.0.0.1",
+                        "--status=" + (port + 1),
+                        "--socket=",
+                        "--temp-dir=" + directory);
+        builder.environment().put("TMPDIR", directory.toString());
+        process =
+                builder.directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(directory.resolve("log").toFile())
+                        .start();
+    }
+
+    void awaitReady() {
+        Await.until(
+                "TiDB's bootstrap",
+                BOOTSTRAP_TIMEOUT,
+                () -> {
+                    assertTrue(process.isAlive(), "TiDB has exited; see its log");
+                    try {
+                        return get("/status").statusCode() == 200;
+                    } catch (IOException notListening) {
+                        return false;
+                    }
+                });
+    }
+
+    HttpResponse<String> get(String path) throws IOException, InterruptedException {
+        return http.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (port + 1) + path))
+                        .timeout(Await.LIMIT)
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Runs statements that must succeed, and returns the rows with tabs between the columns. */
+    List<String> sql(String statements) {
+        try {
+            Process client =
+                    new ProcessBuilder(
+                                    "mysql",
+                                    "--no-defaults",
+                                    "--batch",
+                                    "--skip-column-names",
+                                    "--default-character-set=utf8mb4",
+                                    "--host=127.0.0.1",
+                                    "--port=" + port,
+                                    "--user=root")
+                            .redirectErrorStream(true)
+                            .start();
+            client.getOutputStream().write(statements.getBytes(StandardCharsets.UTF_8));
+            client.getOutputStream().close();
+            String output =
+                    new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertEquals(0, client.onExit().join().exitValue(), statements + "\n" + output);
+            return output.lines().toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot run mysql, which must be in PATH", e);
+        }
+    }
+
+    String value(String query) {
+        return String.join("\n", sql(query));
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}
