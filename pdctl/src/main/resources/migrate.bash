@@ -495,7 +495,6 @@ rehearse() {
     save_regions
     quietly save ctl snapshot save "$work/rehearsal.snapshot"
     coproc builder {
-        exec {migration_lock}>&-
         pd-node snapshot restore-members --for "$target" --output "$work/build" --token "$token" "${members[@]}"
     }
     build "$work/rehearsal.snapshot"

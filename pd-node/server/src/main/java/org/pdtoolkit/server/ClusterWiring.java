@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -52,6 +53,7 @@ import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.server.observe.FailureReporter;
 import org.pdtoolkit.wire.metapb.Store;
 
@@ -179,9 +181,13 @@ final class ClusterWiring implements Wiring {
     }
 
     /** Caches and stores the regions that a migration has carried over. */
-    void carry(List<Region> regions) {
-        regions.forEach(disk::put);
-        cluster.restore(regions);
+    void carry(CompletableFuture<RegionIndex> regions) {
+        cluster.adopt(
+                regions,
+                all -> {
+                    history.restart(all.size() == 0 ? 0 : RegionSyncBuffer.CARRIED_INDEX);
+                    all.each(disk::put);
+                });
     }
 
     /** Returns the settings that have a TTL. */

@@ -4,6 +4,7 @@ import java.security.Security;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.logging.log4j.Level;
@@ -14,7 +15,7 @@ import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.MemberRemovedException;
 import org.pdtoolkit.member.start.EtcdLayout;
-import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.server.observe.LogFileException;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.server.proxy.ProxyNode;
@@ -161,7 +162,7 @@ public final class Main {
                         manager::waiting,
                         trial -> PdNode.start(trial, failure -> {}),
                         Logging::muted);
-        List<Region> carried = Standby.await(config.dataDir(), server);
+        Optional<CompletableFuture<RegionIndex>> carried = Standby.await(config.dataDir(), server);
         EtcdLayout.refuseForeign(config.dataDir());
         boolean wanted = config.proxy().mode() != NodeConfig.ProxyMode.OFF;
         ProxyNode.Usage usage = ProxyNode.usage(config.dataDir());

@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pdtoolkit.pdapi.http.member.ReloadEndpoints;
-import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.tools.standby.Standby;
 
 /**
@@ -68,10 +69,10 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
     }
 
     /** Gives the node the regions from a {@link Standby}, before it starts. */
-    NodeWiring carrying(List<Region> regions) {
+    NodeWiring carrying(Optional<CompletableFuture<RegionIndex>> regions) {
         for (Wiring part : all) {
             if (part instanceof ClusterWiring cluster) {
-                cluster.carry(regions);
+                regions.ifPresent(cluster::carry);
             }
         }
         return this;

@@ -19,6 +19,13 @@ public final class RegionSyncBuffer {
     /** The number of changes that are kept. */
     public static final int KEPT_MAX = 20_000;
 
+    /**
+     * The first index after a migration. Its members start with the same regions, so they need no
+     * full sync. A leader that started without those regions never gets this far, and sends all of
+     * its own.
+     */
+    public static final long CARRIED_INDEX = 1L << 40;
+
     /** A ring that holds the changes from {@link #first} up to {@link #next}. */
     private final Region[] changes = new Region[KEPT_MAX];
 

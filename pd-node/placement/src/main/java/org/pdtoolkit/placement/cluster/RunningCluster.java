@@ -69,8 +69,10 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     private final RandomGenerator random;
     private final List<RecordReader> readers;
     private final ClusterListener listener;
-    private final RegionIndex regions = new RegionIndex();
     private final HeartbeatQueue reports;
+
+    /** The region cache. Only {@link #adopt} replaces it. */
+    private RegionIndex regions = new RegionIndex();
 
     /** This member's current period as PD leader, or null if it should not schedule the cluster. */
     private LeaderTerm activeTerm;
@@ -172,6 +174,21 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
                         }
                     }
                     published = regions.snapshot();
+                });
+    }
+
+    /**
+     * Takes the regions that a migration has carried over as the region cache. Call this before the
+     * member starts. The "regions" thread waits until they are loaded.
+     *
+     * @param then receives the regions on the "regions" thread
+     */
+    public void adopt(CompletableFuture<RegionIndex> carried, Consumer<RegionReader> then) {
+        owner.execute(
+                () -> {
+                    regions = carried.join();
+                    published = regions.snapshot();
+                    then.accept(published);
                 });
     }
 

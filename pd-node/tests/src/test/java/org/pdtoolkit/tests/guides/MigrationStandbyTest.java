@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.cluster.region.RegionSyncBuffer;
 import org.pdtoolkit.tests.process.NodeProcess;
 
 /**
@@ -60,6 +61,12 @@ class MigrationStandbyTest {
             host.run(
                     "! ls -d /var/lib/pd-node/pd?{/,.}* | grep -E"
                             + " 'STANDBY|WARM-UP|MIGRATION|[.](regions|placeholder|[0-9]{8}T)'");
+
+            // Followers that have the carried regions need no full sync.
+            host.await(
+                    "test $(cat \"$GUIDE_HOST\"/run/pd*.log | grep -c 'in sync.*next="
+                            + RegionSyncBuffer.CARRIED_INDEX
+                            + "') -ge 2");
 
             // No store reports, so these regions come from the members' disks.
             String count = host.run("pdctl region --jq .count").strip();

@@ -3,12 +3,13 @@ package org.pdtoolkit.tools.standby;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -20,6 +21,7 @@ import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.storage.support.Directories;
 import org.pdtoolkit.storage.support.DurableFiles;
@@ -56,22 +58,28 @@ public final class Standby {
     private Standby() {}
 
     /**
-     * Waits for the data if the script has asked for a standby, and returns the carried regions.
+     * Waits for the data if the script has asked for a standby.
      *
+     * @return the carried regions, which may still be loading; empty without a standby
      * @throws NodeStartException if the standby ends without data
      */
-    public static List<Region> await(Path dataDir, Server server) {
+    public static Optional<CompletableFuture<RegionIndex>> await(Path dataDir, Server server) {
         Path file = dataDir.resolve(REGIONS);
         if (!Files.exists(file)) {
-            return List.of();
+            return Optional.empty();
         }
         LOG.info("standing by until the migration script provides the data: data-dir={}", dataDir);
         server.waiting().accept("waiting for the data of a migration");
-        List<Region> regions = read(file);
         try {
+            // A member that starts during the pause must vote before it has read a million regions.
+            InputStream in = Files.newInputStream(file);
+            CompletableFuture<RegionIndex> regions =
+                    CompletableFuture.supplyAsync(
+                            () -> read(in), task -> new Thread(task, "standby").start());
             Path scratch = dataDir.resolve(WARM_UP);
             if (Files.isDirectory(scratch)) {
-                TrialCluster.warmUp(scratch, regions, server);
+                TrialCluster.warmUp(scratch, server);
+                LOG.info("ready for the data: regions={}", regions.join().size());
                 Directories.deleteAll(scratch);
             }
             while (EtcdLayout.isPlaceholder(dataDir) && Files.exists(file)) {
@@ -87,19 +95,18 @@ public final class Standby {
             // The script's last rename must be durable before this member acknowledges anything.
             DurableFiles.syncDirectory(dataDir);
             Files.deleteIfExists(file);
+            LOG.info("the migration has provided the data");
+            return Optional.of(regions);
         } catch (IOException e) {
             throw new NodeStartException("cannot use the data directory " + dataDir + ": " + e, e);
         }
-        LOG.info("the migration has provided the data: regions={}", regions.size());
-        return regions;
     }
 
     /** Returns no regions if the file is unreadable, because pdctl then uploads them. */
-    private static List<Region> read(Path file) {
-        List<Region> regions = new ArrayList<>();
+    private static RegionIndex read(InputStream file) {
+        RegionIndex regions = new RegionIndex();
         RegionHeartbeatDecoder decoder = new RegionHeartbeatDecoder();
-        try (DataInputStream in =
-                new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(file))) {
             if (!Arrays.equals(in.readNBytes(SIGNATURE.length), SIGNATURE)) {
                 throw new IOException("it was not written by 'pdctl migrate save-regions'");
             }
@@ -110,14 +117,16 @@ public final class Standby {
                 }
                 decoder.read(heartbeat);
                 Region region = decoder.region(null);
-                if (decoder.carried() && RegionValidator.problem(region) == null) {
-                    regions.add(region);
+                if (decoder.carried()
+                        && RegionValidator.problem(region) == null
+                        && regions.newerThan(region) == null) {
+                    regions.put(regions.complete(region));
                 }
             }
             return regions;
         } catch (IOException e) {
-            LOG.warn("ignoring the regions in {}: {}", file, e.toString());
-            return List.of();
+            LOG.warn("ignoring the regions in {}: {}", REGIONS, e.toString());
+            return new RegionIndex();
         }
     }
 }

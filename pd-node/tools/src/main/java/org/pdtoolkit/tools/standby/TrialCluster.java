@@ -22,8 +22,6 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
-import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.tools.simulator.StoreSimulator;
 
 /**
@@ -44,12 +42,10 @@ final class TrialCluster {
      * Runs the cluster until its stores have joined. A failure only costs the warm-up.
      *
      * @param scratch the directory for the members' data
-     * @param regions the regions that the real member will index
      */
-    static void warmUp(Path scratch, List<Region> regions, Standby.Server server) {
+    static void warmUp(Path scratch, Standby.Server server) {
         long start = System.nanoTime();
-        RegionIndex index = new RegionIndex();
-        regions.stream().filter(region -> index.newerThan(region) == null).forEach(index::put);
+
         FutureTask<Void> trial =
                 new FutureTask<>(
                         () -> {

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.storage.support.StorageFormat;
 import org.pdtoolkit.tests.support.Await;
 
@@ -32,10 +30,14 @@ class StandbyTest {
         Files.writeString(data.resolve(Standby.REGIONS), "pdctl regions 1\n\0\0\0\7cut");
     }
 
-    private FutureTask<List<Region>> standBy() {
-        FutureTask<List<Region>> result =
+    private FutureTask<Integer> standBy() {
+        FutureTask<Integer> result =
                 new FutureTask<>(
-                        () -> Standby.await(data, new Standby.Server(state -> {}, null, null)));
+                        () ->
+                                Standby.await(data, new Standby.Server(state -> {}, null, null))
+                                        .orElseThrow()
+                                        .join()
+                                        .size());
         Thread thread = new Thread(result);
         thread.start();
         Await.until("the standby", () -> thread.getState() == Thread.State.TIMED_WAITING);
@@ -45,17 +47,17 @@ class StandbyTest {
     @Test
     void aStandbyWaitsUntilThePlaceholderIsDataEvenIfItsRegionsAreDamaged() throws Exception {
         new StorageFormat("file", 2).write(data);
-        FutureTask<List<Region>> regions = standBy();
+        FutureTask<Integer> regions = standBy();
         assertFalse(regions.isDone());
         Files.delete(data.resolve("MIGRATION"));
-        assertEquals(List.of(), regions.get(Await.SECONDS, TimeUnit.SECONDS));
+        assertEquals(0, regions.get(Await.SECONDS, TimeUnit.SECONDS));
         assertFalse(Files.exists(data.resolve(Standby.REGIONS)));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "MIGRATION", Standby.REGIONS})
     void aStandbyThatGetsNoDataNeverStartsAMember(String moved) throws IOException {
-        FutureTask<List<Region>> regions = standBy();
+        FutureTask<Integer> regions = standBy();
         Files.move(data.resolve(moved), data.resolveSibling("aside"));
         ExecutionException failure =
                 assertThrows(
