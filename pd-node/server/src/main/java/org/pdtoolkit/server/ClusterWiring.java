@@ -138,6 +138,7 @@ final class ClusterWiring implements Wiring {
                         SystemClock.INSTANCE::monotonicNanos);
         heartbeats = new HeartbeatMetrics(node.metrics(), this::address);
         streams.listener(heartbeats::sent);
+        streams.delayListener(heartbeats::onRegionDelay);
 
         ReplicationMode replication = assembly.replication();
         ReplicationMetrics.register(node.metrics(), replication::progress, replication::ticks);

@@ -222,6 +222,11 @@ public final class RegionHeartbeatDecoder {
         return region.id();
     }
 
+    /** Returns the Unix second at which the reported interval ended, or 0 if there is none. */
+    public long intervalEnd() {
+        return intervalEnd;
+    }
+
     public boolean hasPeers() {
         return region.peerCount() > 0;
     }

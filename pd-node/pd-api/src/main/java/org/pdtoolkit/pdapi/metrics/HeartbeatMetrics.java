@@ -42,6 +42,11 @@ public final class HeartbeatMetrics {
             new Histograms(() -> Histogram.ofDurations(FIRST_NANOS, BOUNDS), "address", "store");
     private final Histograms regions =
             new Histograms(() -> Histogram.ofDurations(FIRST_NANOS, BOUNDS), "address", "store");
+    private final Histograms delays =
+            new Histograms(
+                    () -> Histogram.ofMillis(0, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 64_000),
+                    "address",
+                    "store");
     private final Counters buckets = new Counters(LABELS);
     private final Histograms bucketIntervals =
             new Histograms(HeartbeatMetrics::bucketIntervals, "address", "store");
@@ -56,6 +61,7 @@ public final class HeartbeatMetrics {
         final LongAdder lost;
         final Histogram heartbeats;
         final Histogram handling;
+        final Histogram delay;
 
         StoreCounters(long id) {
             String store = Long.toUnsignedString(id);
@@ -66,6 +72,7 @@ public final class HeartbeatMetrics {
             lost = messages.of(address, store, "push", "err");
             heartbeats = stores.of(address, store);
             handling = regions.of(address, store);
+            delay = delays.of(address, store);
         }
     }
 
@@ -101,6 +108,10 @@ public final class HeartbeatMetrics {
                         "Time to process a region heartbeat, averaged over its batch.",
                         regions)
                 .histograms(
+                        "pd_scheduler_region_heartbeat_latency_seconds",
+                        "Age of a region heartbeat on arrival, in whole seconds.",
+                        delays)
+                .histograms(
                         "pd_scheduler_handle_store_heartbeat_duration_seconds",
                         "Time from receiving a store heartbeat to sending the response.",
                         stores);
@@ -124,7 +135,7 @@ public final class HeartbeatMetrics {
     private void remove(long storeId) {
         LongPredicate others = id -> id != storeId;
         List.of(reports, messages, buckets).forEach(family -> family.retainIds("store", others));
-        List.of(stores, regions, bucketIntervals)
+        List.of(stores, regions, delays, bucketIntervals)
                 .forEach(family -> family.retainIds("store", others));
         byStore.remove(storeId);
     }
@@ -153,6 +164,11 @@ public final class HeartbeatMetrics {
                 writes.increment();
             }
         }
+    }
+
+    /** Records the age of an arriving region heartbeat. */
+    public void onRegionDelay(long storeId, long seconds) {
+        of(storeId).delay.record(1_000 * seconds);
     }
 
     /** Records the processing time of a batch of region heartbeats. */

@@ -66,6 +66,7 @@ class HeartbeatMetricsTest {
         cluster.submitHeartbeat(region(5));
         cluster.submitHeartbeat(region(4));
         metrics.onRegionBatch(List.of(region(5), region(5)), 2_000_000);
+        metrics.onRegionDelay(1, 3);
         metrics.sent(1, true);
         metrics.sent(1, false);
         metrics.onStoreHeartbeat(1, 3_000_000);
@@ -82,6 +83,8 @@ class HeartbeatMetricsTest {
         String handling = "pd_scheduler_handle_region_heartbeat_duration_seconds";
         assertEquals(0.002, metrics.get(handling + "_sum{" + STORE + "}"));
         assertEquals(2, metrics.get(handling + "_count{" + STORE + "}"));
+        String delay = "pd_scheduler_region_heartbeat_latency_seconds";
+        assertEquals(3, metrics.get(delay + "_sum{" + STORE + "}"));
         String answers = "pd_scheduler_handle_store_heartbeat_duration_seconds_count{";
         assertEquals(1, metrics.get(answers + STORE + "}"));
         String buckets = "pd_server_bucket_report{";

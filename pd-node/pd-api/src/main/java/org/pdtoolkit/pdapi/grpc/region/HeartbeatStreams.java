@@ -35,6 +35,7 @@ public final class HeartbeatStreams {
     private final Map<Long, RegionHeartbeatStream> byStore = new ConcurrentHashMap<>();
     private final LongAdder dropped = new LongAdder();
     private volatile Listener listener = (storeId, taken) -> {};
+    private volatile DelayListener delays = (storeId, seconds) -> {};
 
     /** Receives a callback for each message addressed to a store. */
     public interface Listener {
@@ -47,6 +48,11 @@ public final class HeartbeatStreams {
         void sent(long storeId, boolean taken);
     }
 
+    /** Receives the age of each arriving region heartbeat, by the clocks of PD and the store. */
+    public interface DelayListener {
+        void received(long storeId, long seconds);
+    }
+
     public HeartbeatStreams(PdCluster cluster, StoreDirectory stores) {
         this.cluster = cluster;
         this.stores = stores;
@@ -54,6 +60,17 @@ public final class HeartbeatStreams {
 
     public void listener(Listener heard) {
         listener = heard;
+    }
+
+    public void delayListener(DelayListener heard) {
+        delays = heard;
+    }
+
+    /** Reports a heartbeat whose interval ended at the given Unix second. */
+    void received(long storeId, long intervalEnd) {
+        if (intervalEnd > 0) {
+            delays.received(storeId, Math.max(0, System.currentTimeMillis() / 1_000 - intervalEnd));
+        }
     }
 
     void bind(long storeId, RegionHeartbeatStream stream) {

@@ -196,6 +196,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         }
         if (!report.carried()) {
             bind(storeId);
+            streams.received(storeId, report.intervalEnd());
         }
         if (report.regionId() == 0) {
             RegionHeartbeatRequest whole = report.message();
