@@ -31,6 +31,12 @@ public final class AuditEvents {
     private static final Pattern REGIONS =
             Pattern.compile("(?:/operators/|/region/)(\\d+)|regions?_ids?" + IDS);
 
+    /** Matches the requests and summaries that may also come from BR, Lightning, TiCDC or TiUP. */
+    private static final Pattern SHARED_WITH_TOOLS =
+            Pattern.compile(
+                    "^\\w+ (config[? ]|schedulers/|admin/|store)"
+                            + "| scheduling of | label rule |online restore");
+
     private AuditEvents() {}
 
     /** Returns the caller's most reliable name. */
@@ -48,7 +54,14 @@ public final class AuditEvents {
         boolean anonymous = who.equals(Json.text(record, "address"));
         String tidb = Json.text(record, "tidb").replace(",", " or ");
         if (!tidb.isEmpty()) {
-            return "TiDB " + tidb + (anonymous ? "" : " as " + who);
+            boolean shared =
+                    SHARED_WITH_TOOLS
+                            .matcher(request(record) + " " + Json.text(record, "summary"))
+                            .find();
+            return "TiDB "
+                    + tidb
+                    + (shared ? " or a tool on its host" : "")
+                    + (anonymous ? "" : " as " + who);
         }
         // TiDB, BR and Lightning use the default name of PD's Go client.
         return anonymous && Json.text(record, "program").startsWith("pd-http-client")

@@ -7,12 +7,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.text.Times;
 
 /** Says in words what a successful audited request did, where a list of fields would not. */
 final class ChangeSentences {
     private static final Pattern PAUSE = Pattern.compile("POST (schedulers|checker)/([^/?]+)");
+    private static final Pattern TEMPORARY = Pattern.compile("POST config\\?ttlSecond=(\\d{1,9})");
+    private static final Pattern SETTING =
+            Pattern.compile("\"(?:schedule\\.)?([\\w.-]+)\"\\s*:\\s*\"?([\\w.-]*)");
     private static final Pattern TASK = Pattern.compile("(PUT|DELETE) maintenance/([^?]+)");
     private static final Pattern MARKER =
             Pattern.compile("(POST|DELETE) admin/cluster/markers/(snapshot|pitr)-.*");
@@ -43,6 +47,10 @@ final class ChangeSentences {
                     ? "resumed " + name
                     : "paused " + name + " for " + Times.span(delay);
         }
+        Matcher temporary = TEMPORARY.matcher(request);
+        if (temporary.matches()) {
+            return temporary(Duration.ofSeconds(Long.parseLong(temporary.group(1))));
+        }
         Matcher task = TASK.matcher(request);
         if (task.matches()) {
             return (task.group(1).equals("PUT") ? "began" : "ended")
@@ -67,7 +75,21 @@ final class ChangeSentences {
             // TiDB's alias is DB.TABLE.PARTITIONS.
             return "added a job that distributes " + value("alias").replaceFirst("\\.$", "");
         }
+        if (request.matches("DELETE scheduler-config/balance-range-scheduler/job\\?job-id=\\d+")) {
+            return "cancelled the distribution job " + request.replaceFirst(".*=", "");
+        }
         return request.matches("(POST|DELETE) stores/maintenance(\\?.*)?") ? maintenance() : "";
+    }
+
+    private String temporary(Duration ttl) {
+        String settings =
+                SETTING.matcher(Json.text(record, "body"))
+                        .results()
+                        .map(one -> one.group(1) + (ttl.isZero() ? "" : "=" + one.group(2)))
+                        .collect(Collectors.joining(", "));
+        return ttl.isZero()
+                ? "ended the temporary values of " + settings
+                : "set temporary values for " + Times.span(ttl) + ": " + settings;
     }
 
     private String maintenance() {

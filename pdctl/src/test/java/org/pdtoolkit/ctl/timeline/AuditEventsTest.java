@@ -49,7 +49,9 @@ class AuditEventsTest {
             textBlock =
                     """
         POST schedulers/all          | {'delay':300}       | paused all schedulers for 5m
-        POST checker/merge           | {'delay':0}         | resumed the merge checker
+        POST config?ttlSecond=60 | {'schedule.a':0} | set temporary values for 1m: a=0
+                    POST config?ttlSecond=0 | {'a':1} | ended the temporary values of a
+                    POST checker/merge           | {'delay':0}         | resumed the merge checker
         PUT maintenance/upgrade/t1   | rolling             | began the maintenance task upgrade/t1
         POST schedulers              | {'alias':'a.b.','en | added a job that distributes a.b
         gRPC AddResourceGroup        | group { name: 'r' } | created resource group r
@@ -119,5 +121,34 @@ class AuditEventsTest {
         for (int i = 0; i < 2; i++) {
             assertFalse(idle.isIdle(record("POST leader/resign", "", ""), Instant.EPOCH));
         }
+    }
+
+    @Test
+    void aRequestThatToolsSendTooIsNotAttributedToTidbAlone() {
+        String tidb = "'tidb':'10.0.0.5:4000'";
+        for (Object record :
+                List.of(
+                        record("POST schedulers/all", "", tidb),
+                        record("POST config", "", tidb),
+                        record(
+                                "POST config/region-label/rule",
+                                "",
+                                tidb + ",'summary':'paused scheduling of a'"))) {
+            assertEquals("TiDB 10.0.0.5:4000 or a tool on its host", AuditEvents.actor(record));
+        }
+        assertEquals(
+                "TiDB or a TiDB tool at 10.0.0.5",
+                AuditEvents.actor(record("POST config", "", "'program':'pd-http-client'")));
+    }
+
+    @Test
+    void aCancelledJobIsNamed() {
+        String text =
+                text(
+                        record(
+                                "DELETE scheduler-config/balance-range-scheduler/job?job-id=3",
+                                "",
+                                ""));
+        assertTrue(text.contains(" cancelled the distribution job 3 ("), text);
     }
 }

@@ -39,7 +39,10 @@ public final class TidbCallers {
         boolean plausible =
                 request.program().startsWith("pd-http-client")
                         || request.program().startsWith("tidb-")
-                        || request.target().startsWith("/resource_manager.");
+                        || request.target().startsWith("/resource_manager.")
+                        // SET CONFIG uses a plain HTTP client.
+                        || (request.program().startsWith("Go-http-client/")
+                                && request.target().equals("/pd/api/v1/config"));
         if (!plausible) {
             return CompletableFuture.completedFuture("");
         }

@@ -140,9 +140,7 @@ public final class AuditCommand {
                     List.of(
                             Json.text(record, "number"),
                             Json.text(record, "time").replaceFirst("^.{5}(.{5})T(.{8}).*", "$1 $2"),
-                            Json.text(record, "tidb").isEmpty()
-                                    ? AuditEvents.who(record)
-                                    : AuditEvents.actor(record),
+                            who(record),
                             request.length() > REQUEST_CHARS_MAX
                                     ? request.substring(0, REQUEST_CHARS_MAX - 3) + "..."
                                     : request,
@@ -174,5 +172,11 @@ public final class AuditCommand {
             }
         }
         return new Table(List.of(), rows);
+    }
+
+    /** Prefers a TiDB server to a bare address, unless the name would not fit the column. */
+    private static String who(Object record) {
+        String actor = AuditEvents.actor(record);
+        return actor.equals("TiDB " + Json.text(record, "tidb")) ? actor : AuditEvents.who(record);
     }
 }
