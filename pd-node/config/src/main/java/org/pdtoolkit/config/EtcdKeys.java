@@ -31,6 +31,15 @@ public final class EtcdKeys {
                                     + " certificate, which suits probes.")
                     .register(LIST::add);
 
+    public static final ConfigKey<Boolean> INITIAL_ELECTION_TICK_ADVANCE =
+            key("initial-election-tick-advance", ConfigType.bool(), Group.CLUSTER)
+                    .defaults("true")
+                    .doc(
+                            "After a restart, campaign as soon as this member may vote,"
+                                    + " if no leader has contacted it. Needs pre-vote, which"
+                                    + " protects a working leader.")
+                    .register(LIST::add);
+
     public static final ConfigKey<Long> MAX_TXN_OPS =
             key("max-txn-ops", ConfigType.integer(1, Integer.MAX_VALUE), Group.STORAGE)
                     .defaults("128")

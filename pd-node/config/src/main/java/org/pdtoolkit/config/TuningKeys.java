@@ -15,10 +15,10 @@ final class TuningKeys {
             key("warm-up", ConfigType.bool(), Group.TUNING)
                     .defaults("true")
                     .doc(
-                            "Warm up the JVM with synthetic region heartbeats on a follower"
-                                    + " that knows at least 10,000 regions. This costs a few"
-                                    + " seconds of CPU, and speeds up the first real heartbeats"
-                                    + " that the member handles as leader.")
+                            "Warm up the JVM of a follower for its first term as leader: load the"
+                                    + " cluster's records once and, with at least 10,000 regions,"
+                                    + " run synthetic region heartbeats. Those cost a few seconds"
+                                    + " of CPU.")
                     .register(LIST::add);
 
     static final ConfigKey<Boolean> TSO_FAST_PATH =

@@ -36,7 +36,6 @@ public final class UnimplementedOptions {
                     "enable-log-rotation",
                     "enable-pprof",
                     "enable-v2",
-                    "initial-election-tick-advance",
                     "socket-reuse-address",
                     "socket-reuse-port",
                     "unsafe-no-fsync",

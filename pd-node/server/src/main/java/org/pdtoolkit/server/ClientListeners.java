@@ -3,29 +3,20 @@ package org.pdtoolkit.server;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.config.EtcdKeys;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.etcdapi.gateway.JsonGateway;
 import org.pdtoolkit.etcdapi.gateway.LocalServices;
 import org.pdtoolkit.net.observe.RpcMetrics;
 import org.pdtoolkit.net.port.ByteCount;
-import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpHandler;
-import org.pdtoolkit.net.port.Keepalive;
-import org.pdtoolkit.net.port.PortException;
-import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.port.PortServices;
-import org.pdtoolkit.net.port.ServedProtocols;
 import org.pdtoolkit.net.port.UnaryFastPath;
 import org.pdtoolkit.net.rest.AccessRules;
 import org.pdtoolkit.net.rest.HttpApi;
@@ -37,13 +28,12 @@ import org.pdtoolkit.pdapi.http.PdApi;
  * The client port with all gRPC services and HTTP endpoints, and the optional ports for HTTP and
  * for metrics.
  */
-record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdServices> pd)
+record ClientListeners(NodePorts ports, LocalServices local, Optional<PdServices> pd)
         implements AutoCloseable {
-    private static final Logger LOG = LogManager.getLogger(ClientListeners.class);
-    private static final int STREAMS_MAX = 100_000;
 
-    /** Binds the ports and starts serving. */
-    static ClientListeners open(NodeContext node, NodeWiring wiring) {
+    /** Binds the ports, unless they are bound, and starts serving. */
+    static ClientListeners open(NodeContext node, NodeWiring wiring, NodePorts ports) {
+        ports.listen();
         NodeConfig config = node.config();
 
         Optional<PdServices> pd =
@@ -67,7 +57,6 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
         RpcMetrics calls = new RpcMetrics(services, node.metrics());
         LocalServices local = LocalServices.open(services, List.of(calls));
 
-        boolean split = !config.clientHttpUrls().isEmpty();
         HttpApi http =
                 new HttpApi(
                         new AccessRules(
@@ -83,42 +72,9 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
         PortServices content =
                 PortServices.of(services, http)
                         .tracedBy(calls, new ByteCount(calls::received, calls::sent))
-                        .withKeepalive(keepalive(config))
                         .withFastPath(config.unaryFastPath() ? fastPath() : UnaryFastPath.NONE);
-        PortServices there =
-                split && config.etcdOnly() ? content.only(ServedProtocols.GRPC) : content;
-        return new ClientListeners(ports(node, there, http), local, pd);
-    }
-
-    /**
-     * Opens all ports. With {@code --etcd-only}, clients wait until the member is ready, as in
-     * etcd. Probes on the metrics port never wait.
-     */
-    private static List<ClientPort> ports(NodeContext node, PortServices content, HttpApi http) {
-        NodeConfig config = node.config();
-        CompletableFuture<?> open = CompletableFuture.completedFuture(null);
-        CompletableFuture<?> gate = config.etcdOnly() ? node.runtime().ready() : open;
-        PortLimits limits = limits(config);
-        List<ClientPort> ports = new ArrayList<>();
-        try {
-            listen(config, config.clientUrls(), content, limits, gate, ports);
-            listen(config, config.clientHttpUrls(), onlyHttp(http), limits, gate, ports);
-            listen(
-                    config,
-                    config.metricsUrls(),
-                    onlyHttp(http.monitoring()),
-                    limits.withOneThread(),
-                    open,
-                    ports);
-        } catch (PortException e) {
-            ports.forEach(ClientPort::close);
-            throw e;
-        }
-        return ports;
-    }
-
-    private static PortServices onlyHttp(HttpHandler handler) {
-        return PortServices.of(List.of(), handler).only(ServedProtocols.HTTP);
+        ports.serve(content, http, node.runtime().ready());
+        return new ClientListeners(ports, local, pd);
     }
 
     private static HttpHandler gateway(NodeConfig config, LocalServices local) {
@@ -145,49 +101,6 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
                 Set.of(PdServices.FORWARDED_HOST));
     }
 
-    private static Keepalive keepalive(NodeConfig config) {
-        return new Keepalive(
-                config.find(EtcdKeys.GRPC_KEEPALIVE_MIN_TIME).orElseThrow(),
-                config.find(EtcdKeys.GRPC_KEEPALIVE_INTERVAL).orElseThrow(),
-                config.find(EtcdKeys.GRPC_KEEPALIVE_TIMEOUT).orElseThrow());
-    }
-
-    private static PortLimits limits(NodeConfig config) {
-        PortLimits limits =
-                config.etcdOnly() ? EtcdWiring.portLimits(config) : PortLimits.defaults();
-        long streams = config.find(EtcdKeys.MAX_CONCURRENT_STREAMS).orElseThrow();
-        return streams == 0
-                ? limits
-                : limits.forMessages(
-                        limits.messageBytesMax(), (int) Math.min(streams, STREAMS_MAX));
-    }
-
-    /**
-     * Opens one port for the http URLs and one for the https URLs, and adds them to {@code ports}.
-     */
-    private static void listen(
-            NodeConfig config,
-            List<URI> urls,
-            PortServices content,
-            PortLimits limits,
-            CompletableFuture<?> gate,
-            List<ClientPort> ports) {
-        for (List<URI> group :
-                urls.stream().collect(Collectors.groupingBy(URI::getScheme)).values()) {
-            ClientPort port =
-                    ClientPort.start(
-                            NodeAddresses.addresses(group),
-                            NodeAddresses.portTls(config, group),
-                            content,
-                            limits,
-                            gate);
-            ports.add(port);
-            if (group.stream().anyMatch(url -> url.getPort() == 0)) {
-                LOG.info("listening for clients on an ephemeral port: {}", port.addresses());
-            }
-        }
-    }
-
     private static PdServices pdServices(
             NodeContext node, NodeWiring wiring, PlacementWiring leader) {
         return new PdServices(
@@ -209,8 +122,7 @@ record ClientListeners(List<ClientPort> ports, LocalServices local, Optional<PdS
 
     @Override
     public void close() {
-        ports.forEach(ClientPort::stopAccepting);
-        ports.forEach(ClientPort::close);
+        ports.close();
         local.close();
         pd.ifPresent(PdServices::close);
     }

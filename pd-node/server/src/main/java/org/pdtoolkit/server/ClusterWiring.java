@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.pdtoolkit.cluster.assembly.AssemblyListener;
 import org.pdtoolkit.cluster.assembly.ClusterAssembly;
 import org.pdtoolkit.cluster.assembly.ClusterExecutors;
+import org.pdtoolkit.cluster.assembly.ClusterReaders;
 import org.pdtoolkit.cluster.events.EventLog;
 import org.pdtoolkit.cluster.history.History;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
@@ -28,6 +29,7 @@ import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.warmup.WarmUp;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
+import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.net.port.NodeInfo;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.BackgroundPool;
@@ -90,12 +92,15 @@ final class ClusterWiring implements Wiring {
             new BackgroundPool("http-read", READ_THREADS, READS_QUEUED_MAX);
     private final BackgroundPool logPool = new BackgroundPool("event-log", 1, EventLog.QUEUED_MAX);
 
-    /** Background pool that scans all regions to compute metrics. */
+    /** Background pool that scans all regions to compute metrics, and rehearses a term. */
     private final BackgroundPool surveys =
             new BackgroundPool("region-survey", 1, SURVEYS_WAITING_MAX);
 
     /** Whether the JVM warm-up has started. Accessed only by the timer thread. */
     private boolean warm;
+
+    /** Whether this process has loaded the cluster's records, as leader or as a rehearsal. */
+    private volatile boolean recordsLoaded;
 
     /**
      * The keys whose stored values were last reported as unreadable, kept to detect when a value
@@ -289,8 +294,26 @@ final class ClusterWiring implements Wiring {
                 () -> metrics.read().thenRun(heartbeats::removeOutdated));
         node.threads().every(UNREADABLE_KEYS_INTERVAL, () -> cluster.query(this::reportUnreadable));
         if (node.config().warmUp()) {
+            every(WARM_UP_MILLIS, this::rehearseTerm);
             every(WARM_UP_MILLIS, this::warmUp);
         }
+    }
+
+    /**
+     * Loads the records once on a follower. A failure only leaves the JVM cold until the next try.
+     */
+    private void rehearseTerm() {
+        if (recordsLoaded || placement.leader().isEmpty()) {
+            return;
+        }
+        StoreSnapshot local = new StoreSnapshot(node.runtime().kv()::range, 0);
+        KeyPath keys = new KeyPath(placement.clusterId());
+        CompletableFuture<?> unused =
+                surveys.submit(
+                                () ->
+                                        ClusterReaders.rehearse(
+                                                local, keys, SystemClock.INSTANCE::wallMillis))
+                        .thenAccept(state -> state.ifPresent(loaded -> recordsLoaded = true));
     }
 
     /** Starts the JVM warm-up of heartbeat handling, once this member has a use for it. */
@@ -360,6 +383,7 @@ final class ClusterWiring implements Wiring {
     private final class Listener implements AssemblyListener {
         @Override
         public void onStart(Scheduling scheduling) {
+            recordsLoaded = true;
             scheduling.cluster().failures().listener(failures);
             metrics.onSchedulingStarted(scheduling);
         }

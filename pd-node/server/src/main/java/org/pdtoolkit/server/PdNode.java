@@ -26,11 +26,11 @@ import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StoreBounds;
 import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.observe.ProcessMetrics;
 import org.pdtoolkit.net.tls.OwnCertificate;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.server.observe.DataDirMetrics;
-import org.pdtoolkit.server.observe.ProcessMetrics;
 import org.pdtoolkit.server.proxy.ProxyNode;
 import org.pdtoolkit.server.start.ConfiguredColdStart;
 import org.pdtoolkit.server.systemd.ServiceManager;
@@ -89,8 +89,28 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                 config.storage(),
                 Runtime.version(),
                 config.announcedVersion());
-        Optional<TlsFiles> tls = NodeAddresses.tls(config);
         StartChecks.memberPorts(config);
+        NodePorts ports = new NodePorts(config);
+        try {
+            // A gRPC client that is refused waits up to 3 s before its next attempt, whereas one
+            // that is
+            // accepted is served as soon as possible. A first start may wait for discovery instead.
+            if (ProxyNode.usage(config.dataDir()) == ProxyNode.Usage.MEMBER) {
+                ports.listen();
+            }
+            return start(config, ports, build, onFatal);
+        } catch (RuntimeException e) {
+            ports.close();
+            throw e;
+        }
+    }
+
+    private static PdNode start(
+            NodeConfig config,
+            NodePorts ports,
+            Function<NodeContext, NodeWiring> build,
+            Consumer<Throwable> onFatal) {
+        Optional<TlsFiles> tls = NodeAddresses.tls(config);
         NodeOptions options = options(config);
         SSLSocketFactory peerTls = options.peerTls() == null ? null : options.peerTls().sockets();
         ConfiguredColdStart coldStarts = new ConfiguredColdStart(config, tls, peerTls);
@@ -106,7 +126,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
             ProcessMetrics.register(metrics);
             DataDirMetrics.register(metrics, config.dataDir());
             NodeContext context = new NodeContext(config, runtime, threads, tls, metrics);
-            return start(context, build.apply(context));
+            return start(context, build.apply(context), ports);
         } catch (BindException e) {
             throw stopped(runtime, threads, new NodeStartException(e.getMessage(), e));
         } catch (IOException e) {
@@ -121,10 +141,11 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
      * Opens the client port first, so that it serves local status while the member waits for a
      * quorum.
      */
-    private static PdNode start(NodeContext context, NodeWiring wiring) throws BindException {
+    private static PdNode start(NodeContext context, NodeWiring wiring, NodePorts ports)
+            throws BindException {
         ClientListeners listeners = null;
         try {
-            listeners = ClientListeners.open(context, wiring);
+            listeners = ClientListeners.open(context, wiring, ports);
             context.runtime().start();
         } catch (BindException | RuntimeException e) {
             if (listeners != null) {
@@ -151,6 +172,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                         config.heartbeatTicks(),
                         config.electionTicks(),
                         config.preVote(),
+                        config.find(EtcdKeys.INITIAL_ELECTION_TICK_ADVANCE).orElseThrow(),
                         config.snapshotCount(),
                         config.snapshotCatchUpEntries(),
                         config.maxRequestBytes(),

@@ -18,6 +18,7 @@ import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.peer.ForeignPeer;
 import org.pdtoolkit.member.peer.PeerTraffic;
 import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.observe.MeasuredKv;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
@@ -39,7 +40,6 @@ import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.driver.PlacementDriver;
-import org.pdtoolkit.server.observe.MeasuredKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
 import org.pdtoolkit.server.observe.PlacementMetrics;
 import org.pdtoolkit.server.settings.FileSettings;
@@ -64,6 +64,7 @@ final class PlacementWiring implements Wiring {
     static final String NO_BUILD = "None";
 
     private final NodeContext node;
+    private final MemberChannels channels;
     private final AllocatorClient allocators;
     private final PlacementConfig settings;
     private final ReplicatedKv kv;
@@ -77,9 +78,8 @@ final class PlacementWiring implements Wiring {
     PlacementWiring(NodeContext node) {
         this.node = node;
 
-        allocators =
-                new AllocatorClient(
-                        new MemberChannels(node.tls()), node.runtime().consensus().memberId());
+        channels = new MemberChannels(node.tls());
+        allocators = new AllocatorClient(channels, node.runtime().consensus().memberId());
         settings = settings(node.config(), node.runtime());
         kv = new MeasuredKv(node.runtime().kv(), node.metrics());
         driver = driver(node.runtime());
@@ -88,6 +88,9 @@ final class PlacementWiring implements Wiring {
         change =
                 new LeaderChange(
                         driver, node.threads().timer(), this::isDisconnected, electionTimeout());
+        if (node.runtime().storedPdClusterId() != 0) {
+            change.expectLeader();
+        }
         memberClient = new MemberClient(node.tls());
         counters.register(node.metrics());
         NodeMetrics.registerPd(node.metrics(), driver, node.config().announcedVersion());
@@ -178,7 +181,14 @@ final class PlacementWiring implements Wiring {
         return List.of(
                 new MemberCalls(driver, driver, change),
                 new TsoCalls(
-                        driver, driver, driver, change, node.threads().timer(), counters, tuning),
+                        driver,
+                        driver,
+                        driver,
+                        change,
+                        node.threads().timer(),
+                        counters,
+                        tuning,
+                        channels),
                 new AllocatorCalls(driver, driver),
                 new IdCalls(driver));
     }
@@ -235,6 +245,7 @@ final class PlacementWiring implements Wiring {
     /** Resigns the PD leadership. */
     @Override
     public void stop() {
+        change.stop();
         try {
             driver.stop().get(STEP_DOWN_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -259,6 +270,9 @@ final class PlacementWiring implements Wiring {
     }
 
     private void onEvent(PlacementEvent event) {
+        if (event instanceof PlacementEvent.TransferStarted) {
+            change.expectLeader();
+        }
         change.poll();
         metrics.count(event);
         String text = event.message();

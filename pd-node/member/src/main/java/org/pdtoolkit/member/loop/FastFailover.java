@@ -17,7 +17,7 @@ import org.pdtoolkit.raft.Role;
  * <p>The exit is detected when the connection to the leader closes and no message follows. A
  * firewall can cause the same with a healthy leader, so detection only shortens this voter's own
  * timeout. No member votes during its no-vote period, so a leader that reaches a quorum stays in
- * place.
+ * place. A restarted voter that hears from no leader campaigns early in the same way.
  *
  * <p>Not thread-safe; use only on the consensus thread.
  */
@@ -49,6 +49,9 @@ public final class FastFailover {
 
     private long turnTerm = NONE;
 
+    /** Whether the campaign after a restart is still to be scheduled. */
+    private boolean restarted;
+
     /**
      * @param wake asks {@link ConsensusLoop} to call {@link #poll} soon; may run on any thread
      */
@@ -64,11 +67,24 @@ public final class FastFailover {
         this.promise = promise;
         this.probe = new LeaderProbe(context, raft, transport, promise);
         this.wake = wake;
+        // Without pre-vote, a campaign would depose a leader that has not connected yet.
+        this.restarted =
+                context.options().earlyCampaign() && context.options().preVote() && raft.term() > 0;
         this.tickNanos = context.options().tickMillis() * NANOS_PER_MILLI;
     }
 
     void tick() {
         probe.tick();
+        if (restarted) {
+            // If all members have restarted, no leader will come. A working leader has half an
+            // election
+            // timeout to connect.
+            restarted = false;
+            long connectedNanos =
+                    context.now() + context.options().electionTimeoutMillis() / 2 * NANOS_PER_MILLI;
+            scheduleCampaign();
+            turnNanos += Math.max(0, connectedNanos - promise.endNanos());
+        }
     }
 
     /**

@@ -8,6 +8,7 @@ import org.pdtoolkit.kv.machine.KvLimits;
  * @param tickMillis length of a Raft tick
  * @param heartbeatTicks ticks between heartbeats
  * @param electionTicks election timeout in ticks, randomized in [electionTicks, 2 × electionTicks)
+ * @param earlyCampaign whether a restarted voter campaigns before its first election timeout
  * @param snapshotCount applied entries between log compactions
  * @param catchUpEntries entries kept for slow followers when the log is compacted
  * @param requestBytesMax maximum size of a proposal
@@ -21,6 +22,7 @@ public record RuntimeOptions(
         int heartbeatTicks,
         int electionTicks,
         boolean preVote,
+        boolean earlyCampaign,
         long snapshotCount,
         long catchUpEntries,
         int requestBytesMax,
@@ -29,7 +31,7 @@ public record RuntimeOptions(
         long corruptCheckMillis,
         StoreBounds store) {
 
-    /** Creates options with etcd's default limit for transactions. */
+    /** Creates options with etcd's default limit for transactions, and no early campaign. */
     public RuntimeOptions(
             int tickMillis,
             int heartbeatTicks,
@@ -46,6 +48,7 @@ public record RuntimeOptions(
                 heartbeatTicks,
                 electionTicks,
                 preVote,
+                false,
                 snapshotCount,
                 catchUpEntries,
                 requestBytesMax,

@@ -2,9 +2,10 @@ package org.pdtoolkit.net.port;
 
 import io.grpc.BindableService;
 import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerMethodDefinition;
-import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -55,12 +56,14 @@ public final class ClientPort implements AutoCloseable {
     private final EventLoops loops;
     private final PortLimits limits;
     private final ChannelGroup open;
+    private final CompletableFuture<PortHandlers> handlers;
 
-    private ClientPort(Server server, EventLoops loops, PortLimits limits, ChannelGroup open) {
+    private ClientPort(Server server, EventLoops loops, ConnectionSetup setup) {
         this.server = server;
         this.loops = loops;
-        this.limits = limits;
-        this.open = open;
+        this.limits = setup.limits();
+        this.open = setup.open();
+        this.handlers = setup.gate();
     }
 
     /** Starts a port with the default limits. */
@@ -111,23 +114,35 @@ public final class ClientPort implements AutoCloseable {
             PortServices content,
             PortLimits limits,
             CompletableFuture<?> gate) {
+        ClientPort port = listen(listen, tls, content, limits);
+        port.serve(content, gate);
+        return port;
+    }
+
+    /**
+     * Starts listening, and lets connections wait until {@link #serve} is called.
+     *
+     * @param content supplies only the protocols, the keepalive settings and the filters
+     * @throws PortException as {@link #start} does
+     */
+    public static ClientPort listen(
+            List<InetSocketAddress> listen,
+            Optional<TlsFiles> tls,
+            PortServices content,
+            PortLimits limits) {
         Optional<SslContext> context = tls.map(files -> context(files, content.traffic()));
         ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-        List<ServerServiceDefinition> services =
-                content.services().stream().map(service -> limited(service.bindService())).toList();
+
         ConnectionSetup setup =
                 new ConnectionSetup(
                         context,
                         new HandshakeLog(tls),
                         limits,
-                        content.http(),
                         content.traffic(),
                         open,
-                        gate,
-                        content.bytes(),
-                        new DirectMethods(content.fastPath(), services, content.tracers()));
+                        new CompletableFuture<>());
         EventLoops loops = EventLoops.open(limits.ioThreads());
-        Server server = build(listen, services, content, setup, loops);
+        Server server = build(listen, content, setup, loops);
         try {
             server.start();
         } catch (IOException | RuntimeException e) {
@@ -135,7 +150,16 @@ public final class ClientPort implements AutoCloseable {
             loops.close();
             throw new PortException(explain(listen, e), e);
         }
-        return new ClientPort(server, loops, limits, open);
+        return new ClientPort(server, loops, setup);
+    }
+
+    /**
+     * Serves these services and handlers from the moment that {@code gate} completes. Call once.
+     */
+    public void serve(PortServices content, CompletableFuture<?> gate) {
+        PortHandlers ready = new PortHandlers(content);
+        CompletableFuture<?> unused =
+                gate.whenComplete((done, failure) -> handlers.complete(ready));
     }
 
     private static SslContext context(TlsFiles files, ServedProtocols traffic) {
@@ -148,7 +172,6 @@ public final class ClientPort implements AutoCloseable {
 
     private static Server build(
             List<InetSocketAddress> listen,
-            List<ServerServiceDefinition> services,
             PortServices content,
             ConnectionSetup setup,
             EventLoops loops) {
@@ -178,33 +201,24 @@ public final class ClientPort implements AutoCloseable {
                         .maxRstFramesPerWindow(RESETS_PER_WINDOW, RESET_WINDOW_SECONDS);
         content.keepalive().applyTo(builder);
         listen.subList(1, listen.size()).forEach(builder::addListenAddress);
-        UnknownMethods unknown = new UnknownMethods();
-        for (ServerServiceDefinition service : services) {
-            unknown.add(service.getServiceDescriptor().getName());
-            builder.addService(service);
-        }
-        content.tracers().forEach(builder::addStreamTracerFactory);
         content.filters().forEach(builder::addTransportFilter);
-        return builder.fallbackHandlerRegistry(limited(content.others().orElse(unknown))).build();
-    }
-
-    private static ServerServiceDefinition limited(ServerServiceDefinition service) {
-        ServerServiceDefinition.Builder limited =
-                ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
-        for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
-            limited.addMethod(LimitedCall.limit(method, RequestBudget.PROCESS));
-        }
-        return limited.build();
-    }
-
-    private static HandlerRegistry limited(HandlerRegistry registry) {
-        return new HandlerRegistry() {
-            @Override
-            public ServerMethodDefinition<?, ?> lookupMethod(String name, String authority) {
-                ServerMethodDefinition<?, ?> method = registry.lookupMethod(name, authority);
-                return method == null ? null : LimitedCall.limit(method, RequestBudget.PROCESS);
-            }
-        };
+        builder.addStreamTracerFactory(
+                new ServerStreamTracer.Factory() {
+                    @Override
+                    public ServerStreamTracer newServerStreamTracer(
+                            String method, Metadata headers) {
+                        return setup.handlers().newTracer(method, headers);
+                    }
+                });
+        builder.fallbackHandlerRegistry(
+                new HandlerRegistry() {
+                    @Override
+                    public ServerMethodDefinition<?, ?> lookupMethod(
+                            String name, String authority) {
+                        return setup.handlers().method(name, authority);
+                    }
+                });
+        return builder.build();
     }
 
     /** Returns the bound addresses with their actual ports, in the order given at start. */

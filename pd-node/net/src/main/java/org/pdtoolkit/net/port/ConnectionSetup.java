@@ -11,16 +11,30 @@ import java.util.concurrent.CompletableFuture;
  * @param open the currently open connections
  * @param gate completes when the port may start reading requests; until then connections are only
  *     accepted
- * @param bytes counts messages that bypass gRPC
- * @param direct the unary methods that bypass gRPC
  */
 record ConnectionSetup(
         Optional<SslContext> tls,
         HandshakeLog handshakes,
         PortLimits limits,
-        HttpHandler http,
         ServedProtocols traffic,
         ChannelGroup open,
-        CompletableFuture<?> gate,
-        ByteCount bytes,
-        DirectMethods direct) {}
+        CompletableFuture<PortHandlers> gate) {
+    /** Returns the handlers. A connection reads nothing before the gate has completed. */
+    PortHandlers handlers() {
+        return gate.getNow(null);
+    }
+
+    HttpHandler http() {
+        return handlers().content().http();
+    }
+
+    /** Returns the counter of messages that bypass gRPC. */
+    ByteCount bytes() {
+        return handlers().content().bytes();
+    }
+
+    /** Returns the unary methods that bypass gRPC. */
+    DirectMethods direct() {
+        return handlers().direct();
+    }
+}

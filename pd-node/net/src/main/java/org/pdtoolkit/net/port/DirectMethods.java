@@ -4,12 +4,12 @@ import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,17 +33,15 @@ final class DirectMethods {
 
     DirectMethods(
             UnaryFastPath fastPath,
-            List<ServerServiceDefinition> services,
+            Collection<ServerMethodDefinition<?, ?>> methods,
             List<ServerStreamTracer.Factory> tracers) {
         this.exceptWith = fastPath.exceptWith();
         this.tracers = tracers;
-        for (ServerServiceDefinition service : services) {
-            for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
-                MethodDescriptor<?, ?> descriptor = method.getMethodDescriptor();
-                if (descriptor.getType() == MethodDescriptor.MethodType.UNARY
-                        && fastPath.methods().contains(descriptor.getFullMethodName())) {
-                    byPath.put(AsciiString.of("/" + descriptor.getFullMethodName()), method);
-                }
+        for (ServerMethodDefinition<?, ?> method : methods) {
+            MethodDescriptor<?, ?> descriptor = method.getMethodDescriptor();
+            if (descriptor.getType() == MethodDescriptor.MethodType.UNARY
+                    && fastPath.methods().contains(descriptor.getFullMethodName())) {
+                byPath.put(AsciiString.of("/" + descriptor.getFullMethodName()), method);
             }
         }
     }

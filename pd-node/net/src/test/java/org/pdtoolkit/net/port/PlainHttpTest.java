@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.SubmissionPublisher;
 import org.junit.jupiter.api.AfterEach;
@@ -16,6 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawHttp;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /** Tests the requests that probes write with echo, nc or an HTTP/1.0 client. */
 class PlainHttpTest {
@@ -84,6 +87,27 @@ class PlainHttpTest {
         String[] response = exchange(request, halfClose).split("\r\n\r\n", 2);
         assertTrue(response[0].startsWith(status), response[0]);
         assertEquals(body, response[1]);
+    }
+
+    @Test
+    void aClientThatConnectsBeforeThePortServesIsAnswered() throws IOException {
+        PortServices none = PortServices.of(List.of(), call -> new CompletableFuture<>());
+        try (ClientPort early =
+                        ClientPort.listen(
+                                List.of(Ports.address()),
+                                Optional.empty(),
+                                none,
+                                PortLimits.defaults());
+                RawHttp http = new RawHttp(early.addresses().get(0))) {
+            http.send("GET / HTTP/1.0\n\n");
+            Await.until("the connection", () -> early.openConnections() == 1);
+            early.serve(
+                    PortServices.of(
+                            List.of(),
+                            call -> CompletableFuture.completedFuture(HttpReply.empty(204))),
+                    CompletableFuture.completedFuture(null));
+            assertEquals(204, http.answer().status());
+        }
     }
 
     @Test

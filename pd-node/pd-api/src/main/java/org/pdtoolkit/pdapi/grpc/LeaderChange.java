@@ -1,6 +1,7 @@
 package org.pdtoolkit.pdapi.grpc;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -16,6 +17,9 @@ import org.pdtoolkit.placement.PdLeadership;
  * <p>When the leader's process exits, the other members still name it until they may elect another
  * one. Requests are held during that time too, because a dead leader's address costs clients more
  * than waiting: PD's Go client asks again only after 500 ms, and TiKV first redials it five times.
+ *
+ * <p>The longer wait also applies after a restart, during a transfer, and while a new Raft leader
+ * is taking over.
  *
  * <p>Requests are held for only one waiting period each time the leader is lost. If that period
  * ends without a new leader, for example without a quorum, clients get an immediate response so
@@ -40,6 +44,16 @@ public final class LeaderChange {
     private boolean hadLeader;
 
     private CompletableFuture<Void> pending = NONE;
+
+    /** Whether a leader is due soon, after a restart or a transfer. */
+    private boolean expected;
+
+    /** Whether this member has been the PD leader since it last saw another one. */
+    private boolean led;
+
+    private boolean stopping;
+
+    private Runnable onSuccessor = () -> {};
 
     /**
      * @param timer times out the wait and completes the waiting requests
@@ -68,6 +82,33 @@ public final class LeaderChange {
         this.waitAfterExit = waitAfterExit;
     }
 
+    /** Allows the longer wait for the next leader. Call at a restart and when a transfer starts. */
+    public synchronized void expectLeader() {
+        hadLeader = true;
+        expected = true;
+    }
+
+    /** Allows only the short wait from now on: a stopping member learns of no further leader. */
+    public synchronized void stop() {
+        stopping = true;
+    }
+
+    /** Sets the task that runs on the timer when another member has succeeded this one. */
+    public synchronized void onSuccessor(Runnable task) {
+        onSuccessor = task;
+    }
+
+    /** Returns the PD leader, if it is another member and can be called. */
+    public Optional<Member> otherLeader() {
+        return leadership
+                .leader()
+                .filter(
+                        leader ->
+                                !leadership.promoted()
+                                        && !leader.clientUrls().isEmpty()
+                                        && hasLeader());
+    }
+
     /** Returns a future that completes when this member knows a leader or the wait times out. */
     public synchronized CompletableFuture<Void> awaitLeader() {
         if (hasLeader()) {
@@ -75,16 +116,36 @@ public final class LeaderChange {
         } else if (hadLeader) {
             hadLeader = false;
             pending = new CompletableFuture<>();
-            end(isRaftLeaderDisconnected() ? waitAfterExit : wait);
+            CompletableFuture<Void> waiting = pending;
+            if (!stopping && (expected || isRaftLeaderDisconnected())) {
+                end(waiting, waitAfterExit);
+            } else {
+                schedule(() -> endUnlessTakingOver(waiting), wait);
+            }
         }
         return pending;
     }
 
     /** Releases the waiting requests if a leader is now known. */
     public synchronized void poll() {
-        if (!hadLeader && hasLeader()) {
+        if (hasLeader()) {
             found();
         }
+        if (leadership.promoted()) {
+            led = true;
+        } else if (led && otherLeader().isPresent()) {
+            led = false;
+            schedule(onSuccessor, Duration.ZERO);
+        }
+    }
+
+    /** Extends the wait if there is a Raft leader, which is about to become the PD leader. */
+    private synchronized void endUnlessTakingOver(CompletableFuture<Void> waiting) {
+        boolean takingOver =
+                !stopping
+                        && !leadership.promoted()
+                        && (expected || leadership.raftLeader().isPresent());
+        end(waiting, takingOver ? waitAfterExit : Duration.ZERO);
     }
 
     /**
@@ -106,8 +167,9 @@ public final class LeaderChange {
 
     private void found() {
         hadLeader = true;
+        expected = false;
         if (!pending.isDone()) {
-            end(Duration.ZERO);
+            end(pending, Duration.ZERO);
             pending = NONE;
         }
     }
@@ -116,10 +178,13 @@ public final class LeaderChange {
      * Releases the held requests after {@code delay}. They are released on the timer thread,
      * because the caller may be the thread that renews the leader lease and must not be delayed.
      */
-    private void end(Duration delay) {
-        CompletableFuture<Void> waiting = pending;
+    private void end(CompletableFuture<Void> waiting, Duration delay) {
+        schedule(() -> waiting.complete(null), delay);
+    }
+
+    private void schedule(Runnable task, Duration delay) {
         try {
-            timer.schedule(() -> waiting.complete(null), delay.toNanos(), TimeUnit.NANOSECONDS);
+            timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopping) {
             // The timer rejected the task because the node is shutting down. No held request needs
             // releasing: the client port closes its calls before the timer stops.

@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,10 +25,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.wire.pdpb.GetClusterInfoRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
@@ -192,23 +198,118 @@ class LeaderChangeTest {
     }
 
     @Test
-    void aFollowerRejectsHeldRequestsOnceALeaderIsKnown() {
-        Future<TsoResponse> answer = askWithoutLeader();
+    void requestsAreHeldWhileTheRaftLeaderTakesOver() throws Exception {
+        LeaderChange brief = waiting(Duration.ZERO, FOREVER);
+        brief.poll();
+        loseLeader();
+        CompletableFuture<Void> held = brief.awaitLeader();
+        awaitTimer();
+        awaitTimer();
+        assertFalse(held.isDone());
+        elect(1);
+        brief.poll();
+        held.get();
+    }
 
+    @Test
+    void aRestartedMemberHoldsTimestampRequestsUntilItServes() throws Exception {
+        long clusterId = placement.clusterId;
+        placement.clusterId = 0;
+        placement.serving = false;
+        placement.leader = Optional.empty();
+        change.expectLeader();
+        BlockingClientCall<TsoRequest, TsoResponse> stream =
+                PDGrpc.newBlockingV2Stub(channel).tso();
+        assertTrue(stream.write(request(clusterId)));
+        assertTrue(
+                PDGrpc.newBlockingStub(channel)
+                        .getClusterInfo(GetClusterInfoRequest.getDefaultInstance())
+                        .getHeader()
+                        .hasError());
+        placement.clusterId = clusterId;
+        elect(1);
+        assertEquals(1, stream.read().getCount());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHeldRequestIsRelayedToTheNewLeaderOnce(boolean leaderServes) throws Exception {
+        ScriptedPlacement next = new ScriptedPlacement();
+        next.timestampSource =
+                count -> {
+                    if (!leaderServes) {
+                        throw new PlacementException(PlacementError.NOT_LEADER, "not leader");
+                    }
+                    return 7;
+                };
+        try (ClientPort other =
+                ClientPorts.open(
+                        PdCallsOf.services(
+                                        next,
+                                        2,
+                                        timer,
+                                        new TsoCounters(),
+                                        new LeaderChange(next, timer, id -> false, Duration.ZERO))
+                                .services(),
+                        call -> new CompletableFuture<>())) {
+            Future<TsoResponse> answer = askWithoutLeader();
+            electAt(other);
+            if (leaderServes) {
+                assertEquals(7, answer.get().getTimestamp().getLogical());
+            } else {
+                assertNotLeader(assertThrows(ExecutionException.class, answer::get));
+            }
+        }
+    }
+
+    @Test
+    void anIdleStreamEndsWhenTheSuccessorIsKnown() throws Exception {
+        change.poll();
+        BlockingClientCall<TsoRequest, TsoResponse> stream =
+                PDGrpc.newBlockingV2Stub(channel).tso();
+        assertTrue(stream.write(request(placement.clusterId)));
+        assertEquals(1, stream.read().getCount());
         elect(2);
+        assertNotLeader(assertThrows(StatusException.class, stream::read));
+    }
 
-        String refusal = assertThrows(ExecutionException.class, answer::get).getMessage();
-        assertTrue(refusal.contains("not leader"), refusal);
+    @Test
+    void aFollowerRejectsANewStream() throws Exception {
+        elect(2);
+        BlockingClientCall<TsoRequest, TsoResponse> stream =
+                PDGrpc.newBlockingV2Stub(channel).tso();
+        assertTrue(stream.write(request(placement.clusterId)));
+        assertNotLeader(assertThrows(StatusException.class, stream::read));
+    }
+
+    private void electAt(ClientPort leader) {
+        placement.leader =
+                Optional.of(
+                        new Member(
+                                2,
+                                "pd2",
+                                List.of(),
+                                List.of("http://127.0.0.1:" + leader.addresses().get(0).getPort()),
+                                false));
+        placement.raftLeader = placement.leader;
+        change.poll();
+    }
+
+    private static void assertNotLeader(Exception refusal) {
+        assertTrue(refusal.getMessage().contains("not leader"), refusal.getMessage());
+    }
+
+    private static TsoRequest request(long clusterId) {
+        return TsoRequest.newBuilder()
+                .setHeader(RequestHeader.newBuilder().setClusterId(clusterId))
+                .setCount(1)
+                .build();
     }
 
     private Future<TsoResponse> askWithoutLeader() {
         awaitCallsBefore();
         loseLeader();
-        TsoRequest request =
-                TsoRequest.newBuilder()
-                        .setHeader(RequestHeader.newBuilder().setClusterId(placement.clusterId))
-                        .setCount(1)
-                        .build();
+        TsoRequest request = request(placement.clusterId);
         Future<TsoResponse> answer =
                 ClientCalls.futureUnaryCall(
                         channel.newCall(PDGrpc.getTsoMethod(), CallOptions.DEFAULT), request);
@@ -222,7 +323,7 @@ class LeaderChangeTest {
         LeaderChange brief = waiting(Duration.ZERO, FOREVER);
         brief.poll();
         loseLeader();
-
+        placement.raftLeader = Optional.empty();
         brief.awaitLeader().join();
 
         assertTrue(brief.awaitLeader().isDone());

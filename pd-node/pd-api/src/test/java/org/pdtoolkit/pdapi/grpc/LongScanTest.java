@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.PortLimits;
@@ -110,7 +111,8 @@ class LongScanTest {
                         new LeaderChange(placement, timer, id -> false, Duration.ofSeconds(1)),
                         timer,
                         new TsoCounters(),
-                        new TsoCalls.Tuning(fastPath, true));
+                        new TsoCalls.Tuning(fastPath, true),
+                        new MemberChannels(Optional.empty()));
         services =
                 new PdServices(
                         placement, placement, 1, List.of(regions, timestamps), Optional.empty());

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
+import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.pdapi.grpc.member.IdCalls;
 import org.pdtoolkit.pdapi.grpc.member.MemberCalls;
 import org.pdtoolkit.pdapi.grpc.store.BootstrapCalls;
@@ -52,7 +53,8 @@ public final class PdCallsOf {
                                 change,
                                 timer,
                                 counters,
-                                new TsoCalls.Tuning(true, true)),
+                                new TsoCalls.Tuning(true, true),
+                                new MemberChannels(Optional.empty())),
                         new AllocatorCalls(placement, placement),
                         new IdCalls(placement),
                         new BootstrapCalls(

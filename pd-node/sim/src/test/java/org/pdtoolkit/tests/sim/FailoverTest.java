@@ -174,6 +174,39 @@ class FailoverTest {
     }
 
     @Test
+    void afterARestartOfAllTheElectionBeginsOnceThePromisesExpire() {
+        double[] ticks = new double[SEEDS];
+        for (int i = 0; i < SEEDS; i++) {
+            Cluster cluster = new Cluster(i + 1, 3);
+            cluster.nodes.forEach(Node::kill);
+            cluster.nodes.forEach(FailoverTest::startWithEarlyCampaign);
+            long begin = cluster.world.now();
+            cluster.await(() -> cluster.nodes.stream().anyMatch(Node::serving));
+            ticks[i] = (double) (cluster.world.now() - begin) / TICK;
+        }
+        Arrays.sort(ticks);
+        assertAtMost(10, 13, ticks);
+    }
+
+    @Test
+    void aRestartedFollowerDoesNotDisturbTheLeader() {
+        for (long seed = 1; seed <= SEEDS / 6; seed++) {
+            Cluster cluster = new Cluster(seed, 3);
+            Node restarted = follower(cluster);
+            cluster.longestGap = 0;
+            restarted.kill();
+            startWithEarlyCampaign(restarted);
+            cluster.world.runFor(30 * TICK);
+            assertTrue(cluster.longestGap <= TICK, "seed " + seed);
+        }
+    }
+
+    private static void startWithEarlyCampaign(Node node) {
+        node.earlyCampaign = true;
+        node.start();
+    }
+
+    @Test
     void aLeaderThatResumesRevokesNoLeaseThatItsSuccessorRenewed() {
         new PausedLeaders(PatchedBug.LEASE_ENDED_BY_AN_EARLIER_TERM.firstSeed()).run();
     }

@@ -94,6 +94,10 @@ final class Node {
     Runnable wiring = () -> {};
 
     int raftTickMillis = SimulationOptions.TICK_MILLIS;
+
+    /** Off by default, because the seeds that find the planted bugs depend on the timing. */
+    boolean earlyCampaign = Boolean.getBoolean("sim.earlyCampaign");
+
     long placementTickNanos = 10 * World.MILLI;
 
     /** The speed of this member's clock relative to simulated time. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.machine.KvLimits;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.start.CompactionPolicy;
@@ -93,9 +94,11 @@ record SimulationOptions(
                         1,
                         mixed ? ELECTION_TICKS + 2 * (node.number % 3 - 1) : ELECTION_TICKS,
                         true,
+                        node.earlyCampaign,
                         snapshotCount,
                         catchUpEntries,
                         REQUEST_BYTES_MAX,
+                        KvLimits.DEFAULT.txnOpsMax(),
                         compaction
                                 ? new CompactionPolicy(true, RETENTION_MILLIS)
                                 : CompactionPolicy.OFF,

@@ -4,7 +4,10 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.port.WireStream;
 import org.pdtoolkit.pdapi.grpc.Headers;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
@@ -36,12 +39,15 @@ public final class TsoCalls implements PdCalls {
     private final ScheduledExecutorService timer;
     private final TsoCounters counters;
     private final Tuning tuning;
+    private final MemberChannels channels;
+    private final Set<TsoStream> served = ConcurrentHashMap.newKeySet();
     private final Headers headers = new Headers();
 
     /**
      * Creates the handler.
      *
      * @param timer schedules the retries of requests that must wait; these tasks are short
+     * @param channels leads to the next leader
      */
     public TsoCalls(
             PdCluster cluster,
@@ -50,7 +56,10 @@ public final class TsoCalls implements PdCalls {
             LeaderChange change,
             ScheduledExecutorService timer,
             TsoCounters counters,
-            Tuning tuning) {
+            Tuning tuning,
+            MemberChannels channels) {
+        this.channels = channels;
+        change.onSuccessor(() -> served.forEach(TsoStream::onSuccessor));
         this.cluster = cluster;
         this.timestamps = timestamps;
         this.datacentres = datacentres;
@@ -71,13 +80,17 @@ public final class TsoCalls implements PdCalls {
                         wire.ifPresent(WireStream::prioritize);
                     }
                     return ServerCalls.<TsoRequest, TsoResponse>asyncBidiStreamingCall(
-                                    client -> stream(client, wire))
+                                    client ->
+                                            stream(
+                                                    client,
+                                                    wire,
+                                                    new TsoRelay(channels, call, metadata)))
                             .startCall(call, metadata);
                 });
     }
 
     private StreamObserver<TsoRequest> stream(
-            StreamObserver<TsoResponse> client, Optional<WireStream> wire) {
+            StreamObserver<TsoResponse> client, Optional<WireStream> wire, TsoRelay relay) {
         return new TsoStream(
                 cluster,
                 timestamps,
@@ -87,6 +100,8 @@ public final class TsoCalls implements PdCalls {
                 timer,
                 counters,
                 (ServerCallStreamObserver<TsoResponse>) client,
-                wire);
+                wire,
+                relay,
+                served);
     }
 }

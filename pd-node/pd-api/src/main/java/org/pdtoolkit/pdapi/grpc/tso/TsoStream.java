@@ -5,10 +5,13 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.port.WireStream;
 import org.pdtoolkit.pdapi.grpc.Headers;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
@@ -53,6 +56,11 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     private final TsoCounters counters;
     private final ServerCallStreamObserver<TsoResponse> client;
     private final Optional<WireStream> wire;
+    private final TsoRelay relay;
+
+    /** The open streams on which this member has allocated global timestamps. */
+    private final Set<TsoStream> served;
+
     private final TsoMessages messages = new TsoMessages();
 
     /** Number of requests that gRPC has delivered. */
@@ -65,6 +73,9 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     private boolean halfClosed;
     private boolean ended;
 
+    /** Whether the last request that was refused had to wait for a leader. */
+    private boolean held;
+
     TsoStream(
             PdCluster cluster,
             PdTimestamps timestamps,
@@ -74,7 +85,11 @@ final class TsoStream implements StreamObserver<TsoRequest> {
             ScheduledExecutorService timer,
             TsoCounters counters,
             ServerCallStreamObserver<TsoResponse> client,
-            Optional<WireStream> wire) {
+            Optional<WireStream> wire,
+            TsoRelay relay,
+            Set<TsoStream> served) {
+        this.relay = relay;
+        this.served = served;
         this.cluster = cluster;
         this.timestamps = timestamps;
         this.datacentres = datacentres;
@@ -104,7 +119,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     public synchronized void onCompleted() {
         halfClosed = true;
         if (!waiting && !ended) {
-            ended = true;
+            markEnded();
             client.onCompleted();
         }
     }
@@ -115,7 +130,27 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     }
 
     private synchronized void onCancel() {
+        markEnded();
+    }
+
+    private void markEnded() {
         ended = true;
+        served.remove(this);
+    }
+
+    /**
+     * Ends an idle stream after a leader change. PD's Go client then finds the new leader before
+     * its next request, whereas TiDB backs off for up to 500 ms after a request that fails.
+     */
+    synchronized void onSuccessor() {
+        if (!ended && !waiting && change.otherLeader().isPresent()) {
+            endAsFollower();
+        }
+    }
+
+    private void endAsFollower() {
+        markEnded();
+        client.onError(ErrorCatalogue.TSO_NOT_LEADER.namedStatus().asRuntimeException());
     }
 
     private synchronized void onReady() {
@@ -160,7 +195,9 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     private void serve(TsoRequest request) {
         long clusterId = cluster.clusterId();
         if (clusterId == 0) {
-            end(ErrorCatalogue.SERVER_NOT_STARTED.status());
+            if (!hold(request)) {
+                end(ErrorCatalogue.SERVER_NOT_STARTED.status());
+            }
             return;
         }
         if (request.getHeader().getClusterId() != clusterId) {
@@ -185,6 +222,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
             }
             return;
         }
+        served.add(this);
         respond(request, last, 0);
     }
 
@@ -252,7 +290,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     private void takeNext() {
         waiting = false;
         if (halfClosed) {
-            ended = true;
+            markEnded();
             client.onCompleted();
         } else if (client.isReady()) {
             client.request(1);
@@ -275,9 +313,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
             case NOT_LEADER, NOT_LEADER_ANYMORE -> {
                 // Wait for the leader change to finish and retry once: clients may already have
                 // been directed to this member as the next leader.
-                if (tries++ == 0) {
-                    waiting = true;
-                    var unused = change.awaitLeader().thenRun(() -> retry(request));
+                if (hold(request) || relay(request)) {
                     return;
                 }
             }
@@ -286,6 +322,44 @@ final class TsoStream implements StreamObserver<TsoRequest> {
             }
         }
         end(row(refused, count).namedStatus(textArgument(refused, count)));
+    }
+
+    /** Retries a request after the leader change, unless it has been retried. */
+    private boolean hold(TsoRequest request) {
+        if (tries++ > 0) {
+            return false;
+        }
+        waiting = true;
+        CompletableFuture<Void> changed = change.awaitLeader();
+        held = !changed.isDone();
+        CompletableFuture<Void> unused = changed.thenRun(() -> retry(request));
+        return true;
+    }
+
+    private boolean relay(TsoRequest request) {
+        Optional<Member> leader = change.otherLeader();
+        if (!(held || served.contains(this)) || leader.isEmpty() || datacentres.localTsoEnabled()) {
+            return false;
+        }
+        CompletableFuture<Void> unused =
+                relay.ask(leader.get(), request).thenAccept(this::onRelayed);
+        return true;
+    }
+
+    private synchronized void onRelayed(TsoResponse response) {
+        if (ended) {
+            return;
+        }
+        if (response == null) {
+            end(ErrorCatalogue.TSO_NOT_LEADER.namedStatus());
+            return;
+        }
+        client.onNext(response);
+        if (halfClosed) {
+            takeNext();
+        } else {
+            endAsFollower();
+        }
     }
 
     private void retryLater(TsoRequest request) {
@@ -303,7 +377,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     }
 
     private void end(Status status) {
-        ended = true;
+        markEnded();
         counters.recordFailure();
         client.onError(status.asRuntimeException());
     }

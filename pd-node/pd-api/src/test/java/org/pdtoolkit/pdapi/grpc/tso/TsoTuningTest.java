@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
+import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.ClientPorts;
@@ -66,7 +67,8 @@ class TsoTuningTest {
                                                 pd, timer, id -> false, Duration.ofSeconds(1)),
                                         timer,
                                         new TsoCounters(),
-                                        tuning))) {
+                                        tuning,
+                                        new MemberChannels(Optional.empty())))) {
             ManagedChannel channel = ClientPorts.channel(port);
             try {
                 BlockingClientCall<TsoRequest, TsoResponse> call =
