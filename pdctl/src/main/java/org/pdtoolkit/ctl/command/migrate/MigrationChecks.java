@@ -230,6 +230,9 @@ final class MigrationChecks {
     }
 
     private void stores() {
+        if (cluster.find(API + "stores") == null) {
+            return;
+        }
         // The two programs keep a maintenance in different records.
         for (long store : StoreMaintenance.of(cluster.client()).list().keySet()) {
             String id = Long.toUnsignedString(store);
