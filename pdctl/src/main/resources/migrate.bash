@@ -141,8 +141,9 @@ host_stage() {
     [[ -e $path/MIGRATION ]] || return 0
     mkdir -p "$path/WARM-UP"
     host_stand_by "$@"
-    while [[ -e $path/WARM-UP ]]; do
-        { systemctl is-active "$1" >/dev/null && ((SECONDS < 600)); } ||
+    for ((polls = 0; ; polls++)); do
+        [[ -e $path/WARM-UP ]] || return 0
+        ((polls % 10)) || { systemctl is-active "$1" >/dev/null && ((SECONDS < 600)); } ||
             die "$1 does not stand by; read its log, and check that it is of the same release as pdctl"
         sleep 0.3
     done
