@@ -336,7 +336,7 @@ class JsonGatewayTest {
     @Test
     void oversizedRequestsAreRefused() throws IOException {
         try (RawHttp http = new RawHttp(address())) {
-            http.send("POST /v3/kv/range HTTP/1.1\r\nContent-Length: 99999999\r\n\r\n");
+            http.send("POST /v3/kv/range HTTP/1.1\r\nContent-Length: 1999999999\r\n\r\n");
             assertEquals(413, http.answer().status());
         }
         try (RawHttp http = new RawHttp(address())) {

@@ -45,7 +45,7 @@ public record PortLimits(
                 Duration.ofSeconds(30),
                 Duration.ofMinutes(3),
                 64 << 10,
-                (int) Math.min(1_024 * MIB, RequestBudget.PROCESS.requestBytesMax()),
+                (int) Math.min(512 * MIB, RequestBudget.PROCESS.requestBytesMax()),
                 (int) Math.min(150 * MIB + (512 << 10), RequestBudget.PROCESS.requestBytesMax()),
                 1_000,
                 Duration.ofSeconds(2),
