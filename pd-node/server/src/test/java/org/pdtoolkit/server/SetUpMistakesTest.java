@@ -147,6 +147,10 @@ class SetUpMistakesTest {
                 () -> failure(() -> ProxyLauncher.start(config(absent, "--proxy=on")).close()));
         try (Stream<Path> paths = Files.walk(data)) {
             for (Path path : paths.toList()) {
+                if (path.equals(data.resolve("member/snap"))) {
+                    // This file only stops pd-server. A node never reads it.
+                    continue;
+                }
                 if (path.startsWith(data.resolve("member"))) {
                     denied(path, NONE, all[0]);
                 } else if (path.startsWith(data.resolve("regions"))) {
