@@ -113,6 +113,8 @@ class RealTiupTest {
                 on $n 'tar -xzf - --strip-components=1 --keep-directory-symlink -C /usr' <"$ARCHIVE"
                 on $n 'systemd-sysusers && systemctl daemon-reload'
             done
+            # Before a store has joined, only a change makes pd-server store its settings.
+            pdctl config set leader-schedule-limit 7
             pdctl migrate plan --unit pd-2379.service >migrate.sh
             """;
 
