@@ -54,3 +54,6 @@ run_bench() {
     build_bench
     (cd "$root" && exec "$java" "${bench_flags[@]}" -cp "$bench_class_path" "org.pdtoolkit.tests.bench.$1" "${@:2}")
 }
+
+# Passes one measurement to scripts/bench/report, if that is running: report_sample MEASURE SYSTEM VALUE
+report_sample() { [[ -z ${PD_BENCH_SAMPLES:-} ]] || printf '%s\t%s\t%s\n' "$@" >>"$PD_BENCH_SAMPLES"; }

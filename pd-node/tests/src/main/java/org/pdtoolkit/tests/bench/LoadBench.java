@@ -5,8 +5,11 @@ import io.grpc.StatusException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +25,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.pdtoolkit.tests.bench.report.Samples;
 import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tools.training.LoadConnection;
 import org.pdtoolkit.tools.training.Workload;
@@ -36,6 +41,7 @@ import org.pdtoolkit.tools.training.Workload;
 public final class LoadBench {
     private static final String HTTP_REGIONS = "http-regions";
     private static final String TSO_BESIDE_SCANS = "tso-beside-scans";
+    private static final String HEARTBEATS = "heartbeats";
     private static final int FIRST_SERVER_ARGUMENT = 6;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -126,8 +132,9 @@ public final class LoadBench {
             compareLatency(rounds, seconds, warmUp);
             return;
         }
-        // HTTP/1.1 has one request in flight per connection.
-        List<String> cells = load.equals(HTTP_REGIONS) ? List.of("1x1") : wanted;
+        // HTTP/1.1 has one request in flight per connection, and heartbeats get no response.
+        List<String> cells =
+                load.equals(HTTP_REGIONS) || load.equals(HEARTBEATS) ? List.of("1x1") : wanted;
         Map<Server, Client> clients = new HashMap<>();
         for (Server server : servers) {
             clients.put(server, client(load, server));
@@ -141,9 +148,13 @@ public final class LoadBench {
                 for (Server server : servers) {
                     Run run = measure(server, clients.get(server), cell, seconds);
                     runs.computeIfAbsent(server, unused -> new ArrayList<>()).add(run);
+                    long mib = residentMib(server.process());
                     System.err.printf(
-                            "bench: %s %s %s: %.0f/s, %.0f per core%n",
-                            load, cell, server.name(), run.rate(), run.perCore());
+                            "bench: %s %s %s: %.0f/s, %.0f per core, %d MiB resident%n",
+                            load, cell, server.name(), run.rate(), run.perCore(), mib);
+                    Samples.report(load + " rate", server.name(), run.rate());
+                    Samples.report(load + " cpu", server.name(), 1e6 / run.perCore());
+                    Samples.report(load + " memory", server.name(), (double) mib);
                 }
             }
             report(load, cell, servers.stream().map(runs::get).toList());
@@ -194,6 +205,9 @@ public final class LoadBench {
         if (load.equals(HTTP_REGIONS)) {
             return (depth, deadline, unused) -> listRegions(server.port(), deadline);
         }
+        if (load.equals(HEARTBEATS)) {
+            return (depth, deadline, unused) -> heartbeats(server.stores(), deadline);
+        }
         Workload workload = Workloads.named(load, server.stores().header(), regions);
         InetSocketAddress address = new InetSocketAddress("127.0.0.1", server.port());
         return (depth, deadline, connectionSeed) -> {
@@ -202,6 +216,30 @@ public final class LoadBench {
                 return connection.run(depth, Long.MAX_VALUE, deadline);
             }
         };
+    }
+
+    /** Reports all regions, as often as starts before the deadline. */
+    private long heartbeats(RegionLoader stores, long deadlineNanos) throws IOException {
+        long count = 0;
+        try {
+            do {
+                stores.reportAgain();
+                count += regions;
+            } while (System.nanoTime() - deadlineNanos < 0);
+        } catch (InterruptedException | StatusException e) {
+            throw new IOException("the heartbeats failed: " + e, e);
+        }
+        return count;
+    }
+
+    private static long residentMib(ProcessHandle process) {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/" + process.pid() + "/status"))) {
+            return lines.filter(line -> line.startsWith("VmRSS:"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) >> 10)
+                    .sum();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private long listRegions(int port, long deadlineNanos) throws IOException {

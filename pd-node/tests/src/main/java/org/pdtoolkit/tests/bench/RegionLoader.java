@@ -17,6 +17,7 @@ import org.pdtoolkit.wire.metapb.StoreLabel;
 import org.pdtoolkit.wire.pdpb.BootstrapRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetRegionByIDRequest;
+import org.pdtoolkit.wire.pdpb.GetRegionResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.PutStoreRequest;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
@@ -34,12 +35,16 @@ final class RegionLoader {
     private static final int REPLICAS = 3;
     private static final long FIRST_ID = 100;
     static final long FIRST_TABLE = 100;
+    private static final long FIRST_CONF_VER = 5;
 
     private final Channel channel;
     private final int regions;
     private final int stores;
     private final int regionsPerTable;
     private final RequestHeader header;
+
+    /** The number of calls of {@link #reportAgain}. */
+    private int round;
 
     private RegionLoader(Channel channel, int regions, int stores, int regionsPerTable) {
         this.regionsPerTable = regionsPerTable;
@@ -72,6 +77,17 @@ final class RegionLoader {
             loader.report(store);
         }
         return loader;
+    }
+
+    /**
+     * Reports every region again, a third of them with another size and load, and waits until the
+     * server has processed the last heartbeat of each store.
+     */
+    void reportAgain() throws InterruptedException, StatusException {
+        round++;
+        for (int store = 0; store < stores; store++) {
+            report(store);
+        }
     }
 
     RequestHeader header() {
@@ -155,17 +171,29 @@ final class RegionLoader {
         Await.until(
                 "region " + id(last),
                 ScaleClient.PATIENCE,
-                () -> pd().getRegionByID(lookup).hasLeader());
+                () -> {
+                    GetRegionResponse found = pd().getRegionByID(lookup);
+                    return found.hasLeader()
+                            && found.getRegion().getRegionEpoch().getConfVer()
+                                    == FIRST_CONF_VER + round;
+                });
         stream.cancel("all regions are reported", null);
     }
 
+    /** Returns a heartbeat. The last region of each store has the round in its epoch. */
     RegionHeartbeatRequest heartbeat(int index) {
+        int changes = (round + index / stores % 3) / 3;
         Region.Builder region =
                 Region.newBuilder()
                         .setId(id(index))
                         .setStartKey(boundary(index))
                         .setEndKey(boundary((index + 1) % regions))
-                        .setRegionEpoch(RegionEpoch.newBuilder().setVersion(50).setConfVer(5));
+                        .setRegionEpoch(
+                                RegionEpoch.newBuilder()
+                                        .setVersion(50)
+                                        .setConfVer(
+                                                FIRST_CONF_VER
+                                                        + (index >= regions - stores ? round : 0)));
         for (int zone = 0; zone < REPLICAS; zone++) {
             region.addPeers(peer(index, zone));
         }
@@ -174,7 +202,8 @@ final class RegionLoader {
                 .setRegion(region)
                 .setLeader(peer(index, index % stores % REPLICAS))
                 .setTerm(6)
-                .setApproximateSize(96)
+                .setBytesWritten(changes * 4_096L)
+                .setApproximateSize(96 + changes % 2)
                 .setApproximateKeys(960_000)
                 .build();
     }

@@ -57,7 +57,7 @@ final class StabilitySide implements AutoCloseable {
                 };
         cluster =
                 LocalCluster.ofProgram(
-                        program,
+                        List.of(program.toString()),
                         members,
                         firstPort,
                         data,

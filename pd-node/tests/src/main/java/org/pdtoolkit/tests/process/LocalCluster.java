@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
@@ -113,12 +114,12 @@ public final class LocalCluster implements AutoCloseable {
     /**
      * Returns a cluster of a program with PD's command line, with its default settings.
      *
-     * @param program scripts/pd-node or PD's pd-server
+     * @param program scripts/pd-node or PD's pd-server, and any flags for all members
      * @param firstPort the first of two free ports per member
      * @param advertised maps each member's peer port to the port that the other members dial
      */
     public static LocalCluster ofProgram(
-            Path program,
+            List<String> program,
             int size,
             int firstPort,
             Path data,
@@ -136,15 +137,15 @@ public final class LocalCluster implements AutoCloseable {
         LocalCluster cluster = new LocalCluster(urls);
         for (int i = 0; i < size; i++) {
             String name = "pd" + (i + 1);
-            List<String> command =
+            List<String> flags =
                     List.of(
-                            program.toString(),
                             "--name=" + name,
                             "--data-dir=" + data.resolve(name),
                             "--client-urls=" + urls.get(i),
                             "--peer-urls=" + host + (firstPort + 2 * i + 1),
                             "--advertise-peer-urls=" + peerUrls.get(i),
                             "--initial-cluster=" + String.join(",", initial));
+            List<String> command = Stream.concat(program.stream(), flags.stream()).toList();
             cluster.arguments.add(command.subList(1, command.size()));
             cluster.nodes.add(new NodeProcess(name, logs.resolve(name + ".log"), command));
         }

@@ -1,0 +1,51 @@
+package org.pdtoolkit.tests.bench.report;
+
+import java.util.List;
+
+/**
+ * A row of the report.
+ *
+ * @param key the measure in the {@link Samples}
+ * @param theirs the system in the samples that pd-node is compared with
+ * @param factor converts a sample to the unit
+ * @param rate whether higher is better
+ */
+record Measure(String key, String theirs, String label, String unit, double factor, boolean rate) {
+    static final List<Measure> ALL =
+            List.of(
+                    cost("failover", "No timestamps after kill -9 of the leader", "s", 1),
+                    new Measure(
+                            "failover", "tuned", "The same, with pd-server tuned", "s", 1, false),
+                    cost("sql kill", "No SQL commit after kill -9 of the leader", "s", 1),
+                    cost("sql pause", "No SQL commit with the leader paused for 20 s", "s", 1),
+                    cost("sql transfer", "No SQL commit in a planned leader transfer", "s", 1),
+                    cost("sql restart", "No SQL commit after kill -9 and restart of all", "s", 1),
+                    rate("tso rate", "Timestamp requests"),
+                    cost("tso cpu", "CPU per timestamp request", "µs", 1),
+                    rate("get-region rate", "Region lookups"),
+                    rate("scan-regions rate", "Scans of 128 regions"),
+                    rate("heartbeats rate", "Region heartbeats"),
+                    cost("heartbeats cpu", "CPU per region heartbeat", "µs", 1),
+                    cost("replace peers moved", "Peers moved to replace a store", "peers", 1),
+                    cost(
+                            "two-lost moves until no region is critical",
+                            "Repairs until no region is at risk",
+                            "peers",
+                            1),
+                    cost("heartbeats memory", "Memory with 200,000 regions under load", "MiB", 1),
+                    cost("3_idle_resident_mib", "Memory of an idle member", "MiB", 1 / 3.0),
+                    cost(
+                            "3_idle_percent",
+                            "CPU of an idle member just after its start",
+                            "% of a core",
+                            1 / 3.0),
+                    cost("1_cpu_seconds", "CPU time to start one member", "s", 1));
+
+    private static Measure cost(String key, String label, String unit, double factor) {
+        return new Measure(key, "theirs", label, unit, factor, false);
+    }
+
+    private static Measure rate(String key, String label) {
+        return new Measure(key, "theirs", label, "per second", 1, true);
+    }
+}

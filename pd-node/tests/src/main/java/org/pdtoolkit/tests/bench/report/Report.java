@@ -1,0 +1,96 @@
+package org.pdtoolkit.tests.bench.report;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.pdtoolkit.tests.bench.report.Samples.Spread;
+
+/** Turns the samples of {@code scripts/bench/report} into the table and the chart of the docs. */
+public final class Report {
+    private static final String BEGIN = "<!-- written by scripts/bench/report -->\n";
+    private static final String END = "<!-- end of the report -->\n";
+
+    private final Samples samples;
+    private final List<Row> rows = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
+
+    public Report(Samples samples) {
+        this.samples = samples;
+        for (Measure measure : Measure.ALL) {
+            Row row = Row.of(measure, samples);
+            if (row == null) {
+                skipped.add(measure.label());
+            } else {
+                rows.add(row);
+            }
+        }
+    }
+
+    /** Reads benchmarks.tsv in a directory, and writes benchmarks.svg and BENCHMARKS.md there. */
+    public static void main(String[] arguments) throws IOException {
+        Path directory = Path.of(arguments[0]);
+        Report report =
+                new Report(new Samples(Files.readAllLines(directory.resolve("benchmarks.tsv"))));
+        Path page = directory.resolve("BENCHMARKS.md");
+        Files.writeString(page, report.insertInto(Files.readString(page)));
+        Files.writeString(directory.resolve("benchmarks.svg"), report.chart());
+        System.out.writeBytes(report.table().getBytes(StandardCharsets.UTF_8));
+        System.out.println("\nWrote " + page + " and benchmarks.svg.");
+    }
+
+    /** Returns a page with the table between its markers. */
+    public String insertInto(String page) {
+        int begin = page.indexOf(BEGIN);
+        int end = page.indexOf(END);
+        if (begin < 0 || end < begin) {
+            throw new IllegalArgumentException("the page lacks the lines " + BEGIN + " and " + END);
+        }
+        return page.substring(0, begin) + BEGIN + "\n" + table() + "\n" + page.substring(end);
+    }
+
+    public String chart() {
+        return Chart.draw(rows);
+    }
+
+    private String table() {
+        StringBuilder text =
+                new StringBuilder(
+                        "| Measure | Unit | pd-node | pd-server | Runs | pd-node is"
+                                + " |\n|---|---|---|---|---|---|\n");
+        for (Row row : rows) {
+            List<String> cells =
+                    List.of(
+                            row.measure().label(),
+                            row.measure().unit(),
+                            text(row.ours()),
+                            text(row.theirs()),
+                            Integer.toString(Math.min(row.ours().count(), row.theirs().count())),
+                            row.isWorse() ? "**" + row.verdict() + "**" : row.verdict());
+            text.append("| ").append(String.join(" | ", cells)).append(" |\n");
+        }
+        text.append(
+                "\nMachine: "
+                        + samples.about("machine")
+                        + ". pd-node: "
+                        + samples.about("pd-node")
+                        + ". pd-server: "
+                        + samples.about("pd-server")
+                        + ".\n");
+        if (!skipped.isEmpty()) {
+            text.append("\nNot measured: ").append(String.join("; ", skipped)).append(".\n");
+        }
+        return text.toString();
+    }
+
+    private static String text(Spread spread) {
+        return Row.number(spread.median())
+                + " ("
+                + Row.number(spread.min())
+                + " to "
+                + Row.number(spread.max())
+                + ")";
+    }
+}

@@ -1,0 +1,69 @@
+package org.pdtoolkit.tests.bench.report;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The measurements of a report. Each line of their file has a measure, a system and a value, with
+ * tabs between them. Lines of the measure {@code about} describe the machine and the programs.
+ */
+public final class Samples {
+    private final Map<List<String>, List<String>> values = new HashMap<>();
+
+    /** The median and the extremes of the samples of one system. */
+    record Spread(double median, double min, double max, int count) {}
+
+    public Samples(List<String> lines) {
+        for (String line : lines) {
+            String[] fields = line.split("\t", 3);
+            values.computeIfAbsent(List.of(fields[0], fields[1]), key -> new ArrayList<>())
+                    .add(fields[2]);
+        }
+    }
+
+    /** Passes one measurement to {@code scripts/bench/report}, if that is running. */
+    public static void report(String measure, String system, double value) {
+        String file = System.getenv("PD_BENCH_SAMPLES");
+        if (file == null) {
+            return;
+        }
+        try {
+            Files.writeString(
+                    Path.of(file),
+                    String.format(Locale.ROOT, "%s\t%s\t%.3f\n", measure, system, value),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    String about(String subject) {
+        return values.getOrDefault(List.of("about", subject), List.of("unknown")).get(0);
+    }
+
+    /** Returns the samples multiplied by a factor, or null if there are none. */
+    Spread of(String measure, String system, double factor) {
+        double[] sorted =
+                values.getOrDefault(List.of(measure, system), List.of()).stream()
+                        .mapToDouble(text -> Double.parseDouble(text) * factor)
+                        .sorted()
+                        .toArray();
+        int count = sorted.length;
+        return count == 0
+                ? null
+                : new Spread(
+                        (sorted[(count - 1) / 2] + sorted[count / 2]) / 2,
+                        sorted[0],
+                        sorted[count - 1],
+                        count);
+    }
+}
