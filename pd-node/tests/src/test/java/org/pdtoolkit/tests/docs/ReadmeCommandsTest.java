@@ -45,9 +45,9 @@ class ReadmeCommandsTest {
             Map.of(
                     "scripts/test",
                     "it would start the test suite again",
-                    "scripts/playground --tikv /path/to/tikv-server --stores 3 --dir"
-                            + " /tmp/real --detach",
-                    "it needs a tikv-server binary");
+                    "scripts/playground --tikv /path/to/tikv-server --tidb /path/to/tidb-server"
+                            + " --dir /tmp/real --detach",
+                    "it needs the binaries of TiKV and TiDB");
 
     @TempDir private Path checkout;
 

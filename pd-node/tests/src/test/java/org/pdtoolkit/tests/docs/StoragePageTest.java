@@ -10,22 +10,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.StorageProvider;
 
-/** Checks that the byte layouts and backend options in STORAGE.md match the code. */
+/** Checks that the byte layouts and backend options in the docs match the code. */
 class StoragePageTest {
     private static final Path ROOT = Path.of("../..");
-    private static final Path PAGE = ROOT.resolve("pd-node/docs/STORAGE.md");
+
     private static final String END = "<!-- end -->";
     private static final Pattern FROM = Pattern.compile("<!-- from: (\\S+) (\\d) -->");
     private static final Pattern OPTIONS = Pattern.compile("<!-- options: (\\S+) -->");
 
-    @Test
-    void thePageIsCurrent() throws IOException {
-        List<String> old = Files.readAllLines(PAGE);
+    @ParameterizedTest
+    @CsvSource({"STORAGE.md, 2", "FILE-FORMATS.md, 11"})
+    void thePageIsCurrent(String name, int partsMin) throws IOException {
+        Path file = ROOT.resolve("pd-node/docs").resolve(name);
+        List<String> old = Files.readAllLines(file);
         List<String> page = new ArrayList<>();
         int parts = 0;
         boolean skipping = false;
@@ -49,12 +52,12 @@ class StoragePageTest {
             skipping = true;
             parts++;
         }
-        assertTrue(parts > 10, parts + " parts come from the code");
+        assertTrue(parts >= partsMin, parts + " parts come from the code");
         if (Boolean.getBoolean("testdata.rewrite")) {
-            Files.write(PAGE, page);
+            Files.write(file, page);
         }
         String advice = "run this test with -Dtestdata.rewrite=true";
-        assertEquals(String.join("\n", Files.readAllLines(PAGE)), String.join("\n", page), advice);
+        assertEquals(String.join("\n", Files.readAllLines(file)), String.join("\n", page), advice);
     }
 
     /** Returns the nth preformatted block in the comments of a source file. */

@@ -110,7 +110,7 @@ class LostQuorumGuideTest {
         host.await("(pdctl recover || true) | grep 'No store has ever joined'");
         host.run("systemctl start pd-node@pd1");
         host.await("(pdctl recover || true) | grep 'The serving cluster is new'");
-        String first = guide.run("Members of different histories");
+        String first = guide.run("Members of different lineages");
         String forced = host.attempt(commands(first, "otherwise")).output();
         assertContains("Make pd1 the only member", forced);
         assertContains("Every region has a quorum", follow(forced));

@@ -18,7 +18,7 @@ public enum ExitCode {
     NO_LEADER(6, "the cluster currently has no leader or no quorum"),
     REFUSED(7, "a precondition is not met"),
     PERMISSION(8, "permission denied"),
-    PARTIAL(9, "the command partly succeeded and partly failed"),
+    PARTIAL(9, "the command partly failed, or a check such as doctor or config diff has findings"),
     INTERRUPTED(130, "interrupted by Ctrl-C"),
     BROKEN_PIPE(141, "the output pipe was closed");
 
