@@ -115,7 +115,7 @@ class RealTidbTest {
         cluster.start();
         cluster.awaitAll(Await.LIMIT);
         pd = new PdApi(cluster);
-        pd.call("POST", "/config", "{\"max-replicas\":1}");
+
         tikv = new TikvProcess(tikvBinary, directory.resolve("tikv"), cluster.clientUrls());
         tikv.start();
         pd.call(
@@ -127,6 +127,7 @@ class RealTidbTest {
                                 JsonNode::isNumber)
                         + "/label",
                 "{\"zone\":\"z1\"}");
+        pd.call("POST", "/config", "{\"max-replicas\":1}");
         tidb = new TidbProcess(tidbBinary, directory.resolve("tidb"), cluster.clientUrls());
         tidb.awaitReady();
     }
