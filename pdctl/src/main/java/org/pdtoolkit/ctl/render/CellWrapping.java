@@ -2,9 +2,13 @@ package org.pdtoolkit.ctl.render;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Narrows table columns by wrapping cells after commas and spaces, never inside a word. */
 final class CellWrapping {
+    private static final int LONG_NAME_CHARS = 16;
+    private static final Pattern TABLE_NAME = Pattern.compile("[a-zA-Z]\\w*+\\.\\w++(?![.:-])");
+
     private CellWrapping() {}
 
     /** Returns the total width of a table, including the gaps. */
@@ -71,11 +75,20 @@ final class CellWrapping {
         int from = 0;
         for (int i = 0; i < cell.length(); i++) {
             if (cell.charAt(i) == ',' || cell.charAt(i) == ' ') {
-                pieces.add(cell.substring(from, i + 1));
+                addWord(pieces, cell.substring(from, i + 1));
                 from = i + 1;
             }
         }
-        pieces.add(cell.substring(from));
+        addWord(pieces, cell.substring(from));
         return pieces;
+    }
+
+    /** One long table name, which every TiDB has, must not turn a whole table into blocks. */
+    private static void addWord(List<String> pieces, String word) {
+        if (word.length() > LONG_NAME_CHARS && TABLE_NAME.matcher(word).lookingAt()) {
+            pieces.addAll(List.of(word.split("(?<=[_.])", -1)));
+        } else {
+            pieces.add(word);
+        }
     }
 }

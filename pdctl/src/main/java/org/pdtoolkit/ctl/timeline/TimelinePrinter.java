@@ -134,7 +134,8 @@ public final class TimelinePrinter {
                     ranges.isEmpty() || !names.isOn()
                             ? ""
                             : names.tableOf(ranges.get(0).span().start());
-            return names.text(event.text()) + (table.isEmpty() ? "" : " (" + table + ")");
+            String text = names.text(event.text());
+            return text.contains(table) ? text : text + " (" + table + ")";
         }
         // The first range is the whole region, and the others are its parts.
         List<String> keys =

@@ -59,4 +59,15 @@ class WideTextTest {
 
         assertEquals("pd \\u6771\\u4eac", paint.sanitize("pd 東京"));
     }
+
+    @Test
+    void aLongTableNameWrapsInItsColumn() {
+        Table table =
+                new Table(
+                        List.of("ID", "START"),
+                        List.of(List.of("22", "mysql.capture_plan_baselines_blacklist")));
+        assertEquals(
+                "ID  START\n22  mysql.capture_plan_\n    baselines_blacklist\n",
+                table.text(25, Colors.NONE));
+    }
 }

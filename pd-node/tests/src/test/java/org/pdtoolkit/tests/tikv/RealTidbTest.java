@@ -63,12 +63,13 @@ class RealTidbTest {
             create view recent as select id from orders;
             """;
 
-    /** The tables, each with the number of its regions and their size, as TiDB counts them. */
+    /** Each table's regions and size, as TiDB counts them. It also lists views, unlike pdctl. */
     private static final String REGION_STATUS =
             """
             select db_name, table_name, count(*), sum(approximate_size) from
             (select distinct db_name, table_name, region_id, approximate_size
-             from information_schema.tikv_region_status where db_name in ('shop', '我的 库')) r
+             from information_schema.tikv_region_status where db_name in ('shop', '我的 库')
+             and table_name != 'recent') r
             group by db_name, table_name order by db_name, table_name
             """;
 
