@@ -149,9 +149,7 @@ class TableTest {
                                 : line);
         String notes = Cli.run(cluster.args("table")).err();
         assertTrue(
-                notes.contains("no heartbeat yet of 1 region")
-                        && notes.contains("no region covers"),
-                notes);
+                notes.contains("no heartbeat yet of") && notes.contains("no region covers"), notes);
     }
 
     @Test

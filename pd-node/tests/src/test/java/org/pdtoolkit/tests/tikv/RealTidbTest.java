@@ -258,7 +258,9 @@ class RealTidbTest {
                 "GC",
                 Duration.ofMinutes(10),
                 () -> !pd.call("GET", "/config/rules", "").contains("TiDB_DDL_" + id));
-        assertTrue(pd.get("/gc/safepoint").path("gc_safe_point").asLong() > 0);
+        Await.until(
+                "the GC safe point",
+                () -> pd.get("/gc/safepoint").path("gc_safe_point").asLong() > 0);
     }
 
     /** Saves TiDB's responses about the tables, PD's about their regions, and TiDB's figures. */

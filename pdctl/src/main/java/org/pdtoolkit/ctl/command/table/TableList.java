@@ -27,6 +27,7 @@ final class TableList implements TableView {
 
     private static final int SCREEN_TABLES = 30;
     private static final int SCREEN_DATABASES = 10;
+    private static final long NOTABLE_BYTES_PER_SECOND = 100 << 10;
 
     /**
      * What to list.
@@ -190,14 +191,9 @@ final class TableList implements TableView {
                     selection.onlyDatabases() ? "--limit" : "--databases");
         }
         if (!selection.onlyDatabases()) {
-            // Some sixty system tables share a region, and would all be listed with its figures.
             List<Row> own =
                     tables.stream()
-                            .filter(
-                                    row ->
-                                            selection.database() != null
-                                                    || !row.table().isSystem()
-                                                    || row.usage().shared() < row.usage().regions())
+                            .filter(row -> selection.database() != null || !isSmallSystemTable(row))
                             .toList();
             List<Row> rows = first(own, SCREEN_TABLES);
             shown.addAll(rows);
@@ -222,6 +218,15 @@ final class TableList implements TableView {
                             .wrapped(screen.columns(), paint));
         }
         return String.join("\n", blocks);
+    }
+
+    /** TiDB has some sixty of these, which share regions or have one nearly empty region each. */
+    private static boolean isSmallSystemTable(Row row) {
+        Usage usage = row.usage();
+        boolean idle = usage.write() + usage.read() < NOTABLE_BYTES_PER_SECOND;
+        return row.table().isSystem()
+                && (usage.shared() == usage.regions()
+                        || (usage.sizeMib() <= usage.regions() && idle));
     }
 
     private static void remark(List<String> remarks, int hidden, String noun, String way) {
