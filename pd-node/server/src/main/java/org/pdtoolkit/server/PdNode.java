@@ -92,9 +92,8 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
         StartChecks.memberPorts(config);
         NodePorts ports = new NodePorts(config);
         try {
-            // A gRPC client that is refused waits up to 3 s before its next attempt, whereas one
-            // that is
-            // accepted is served as soon as possible. A first start may wait for discovery instead.
+            // A refused gRPC client waits up to 3 s before its next attempt, whereas an accepted
+            // one is served as soon as possible. A first start may wait for discovery instead.
             if (ProxyNode.usage(config.dataDir()) == ProxyNode.Usage.MEMBER) {
                 ports.listen();
             }

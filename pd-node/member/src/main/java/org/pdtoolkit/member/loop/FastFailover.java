@@ -77,8 +77,7 @@ public final class FastFailover {
         probe.tick();
         if (restarted) {
             // If all members have restarted, no leader will come. A working leader has half an
-            // election
-            // timeout to connect.
+            // election timeout to connect.
             restarted = false;
             long connectedNanos =
                     context.now() + context.options().electionTimeoutMillis() / 2 * NANOS_PER_MILLI;
