@@ -156,7 +156,13 @@ class DebugBundleProcessTest {
                 "two voters", () -> etcd("cluster/member/list", ""), s -> !s.contains("isLearner"));
         logIn();
 
-        UnpackedBundle plain = collect("plain.zip", String::isEmpty);
+        // An operator may not read the etcd keys that name the TiDB servers.
+        UnpackedBundle plain =
+                collect(
+                        "plain.zip",
+                        missing ->
+                                missing.matches(
+                                        "\\s*Missing: .*role store.*--tidb\\s+table names\\s*"));
         assertHasAllParts(plain);
         assertAbsent(secrets, plain);
         assertHasKeys(plain);

@@ -194,7 +194,7 @@ final class ClusterCollector {
                             .store(SavedSchema.json(Catalog.read(tidb.schema(), tableIds))));
         } catch (CtlException e) {
             Cancellation.check();
-            contents.missing("table names", e.getMessage());
+            contents.missing("table names", e.getMessage() + "; see --tidb");
         }
     }
 
