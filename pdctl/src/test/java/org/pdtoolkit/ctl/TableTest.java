@@ -97,6 +97,14 @@ class TableTest {
     }
 
     @Test
+    void tableIsStillAnOutputFormatBeforeAnyCommand() {
+        for (String flag : List.of("-o table", "-otable", "--output=table")) {
+            assertTrue(piped(flag + " table shop").contains("shop.orders"), flag);
+            assertTrue(piped(flag + " help").contains("store"), flag);
+        }
+    }
+
+    @Test
     void oneTableShowsItsPartsStoresAndRules() {
         String visits = shown("table shop.visits");
         for (String part :

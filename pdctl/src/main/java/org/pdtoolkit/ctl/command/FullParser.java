@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.ParsedCommand;
@@ -34,6 +35,9 @@ final class FullParser {
         parser.setExpandAtFiles(false);
         parser.setInterpolateVariables(false);
         parser.setOverwrittenOptionsAllowed(true);
+        // "table" is a command, and also a value of --output.
+        parser.setAllowSubcommandsAsOptionParameters(
+                Stream.of(words).anyMatch(word -> word.matches("(-.*)?table")));
         try {
             return line(parser.parseArgs(words));
         } catch (ParameterException e) {
