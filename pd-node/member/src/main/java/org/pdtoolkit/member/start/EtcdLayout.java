@@ -19,7 +19,7 @@ import org.pdtoolkit.storage.support.StorageFormat;
  * <p>pd-node refuses a directory with the files of PD or etcd. Its own directories hold a text file
  * in place of etcd's directory {@code member/snap}, which etcd creates before it opens any file, so
  * pd-server and etcd exit without a change. A second text file takes the place of the first WAL
- * segment, because tidb-operator looks for {@code member/wal} to tell a restart from a first start.
+ * segment, because tidb-operator looks for {@code member/wal} to detect a restart.
  */
 public final class EtcdLayout {
     private static final String WAL_DIRECTORY = "member/wal";

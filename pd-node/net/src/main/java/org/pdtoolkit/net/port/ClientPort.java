@@ -235,7 +235,7 @@ public final class ClientPort implements AutoCloseable {
         return open.size();
     }
 
-    /** Stops listening, and tells gRPC clients to send new calls elsewhere. Does not block. */
+    /** Stops listening, and sends GOAWAY to gRPC clients. Does not block. */
     public void stopAccepting() {
         server.shutdown();
     }

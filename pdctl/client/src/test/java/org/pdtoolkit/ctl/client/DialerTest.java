@@ -119,7 +119,7 @@ class DialerTest {
                                 "\5\2\0\2" + "\1\1a\1b" + "\5\1\0\3\7pd.test\tK" + "GET /ping "));
     }
 
-    /** "Refused" would tell {@code pdctl recover} that the member is not running. */
+    /** {@code pdctl recover} takes "refused" to mean that the member is not running. */
     @Test
     void aProxyThatIsDownSaysNothingAboutPd() throws IOException {
         Dialer dialer = dialer("http://a:secret@");
