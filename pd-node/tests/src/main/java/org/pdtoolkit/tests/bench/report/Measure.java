@@ -26,7 +26,7 @@ record Measure(String key, String theirs, String label, String unit, double fact
                     rate("scan-regions rate", "Scans of 128 regions"),
                     rate("heartbeats rate", "Region heartbeats"),
                     cost("heartbeats cpu", "CPU per region heartbeat", "µs", 1),
-                    cost("replace peers moved", "Peers moved to replace a store", "peers", 1),
+                    cost("replace data moved", "Peers moved to replace a store", "peers", 1),
                     cost(
                             "two-lost moves until no region is critical",
                             "Repairs until no region is at risk",
