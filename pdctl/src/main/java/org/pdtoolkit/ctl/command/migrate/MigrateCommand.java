@@ -177,7 +177,7 @@ public final class MigrateCommand {
                                 + " interruption.")
                 .example(
                         "pdctl migrate plan --unit pd.service",
-                        "pdctl migrate plan --tiup tidb --package pd-toolkit-0.5.0-tiup.tar.gz");
+                        "pdctl migrate plan --tiup tidb --package pd-toolkit-0.6.0-tiup.tar.gz");
     }
 
     private static void check(Invocation call) {
