@@ -1,6 +1,7 @@
 /**
  * Parses and formats durations ({@link org.pdtoolkit.units.GoDuration}) and byte sizes ({@link
- * org.pdtoolkit.units.ByteSize}) in the notation of PD and etcd.
+ * org.pdtoolkit.units.ByteSize}) in the notation of PD and etcd. {@link
+ * org.pdtoolkit.units.PdRelease} parses PD's versions, and lists how its releases differ.
  *
  * <p>The package depends only on the JDK, so every module of pd-node may use it.
  */

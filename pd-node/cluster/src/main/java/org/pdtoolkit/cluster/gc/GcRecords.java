@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.UnreadableKeys;
 import org.pdtoolkit.kv.KeyRange;
@@ -79,8 +80,37 @@ final class GcRecords {
         return scope.shared() ? KeyPath.MIN_START_TS : KeyPath.minStartTs(scope.keyspaceId());
     }
 
-    /** Reads only the txn safe point. */
+    /**
+     * Reads the txn safe point. PD's releases do not write its key: TiDB does, late in a round, and
+     * other collectors never. A release lets GC go up to the lowest service safe point, so that
+     * value and the GC safe point count too.
+     */
     long readTxnSafePoint(GcScope scope, StoreSnapshot store) {
+        long stored = GcRules.max(storedTxnSafePoint(scope, store), readGcSafePoint(scope, store));
+        Barrier worker =
+                readBarriers(
+                                barriers(scope),
+                                BarrierSelection.scoped(GcRules.GC_WORKER),
+                                store,
+                                GcRecords::barrier)
+                        .get(GcRules.GC_WORKER);
+        if (worker == null || !GcRules.less(stored, worker.ts())) {
+            return stored;
+        }
+        // Expired barriers count, because a release deletes them before it lets GC pass.
+        BarrierSelection all = BarrierSelection.SCOPED_AND_GLOBAL;
+        long lowest =
+                Stream.of(
+                                readBarriers(barriers(scope), all, store, GcRecords::barrier),
+                                readBarriers(
+                                        globalBarriers(), all, store, GcRecords::globalBarrier))
+                        .flatMap(barriers -> barriers.values().stream())
+                        .mapToLong(Barrier::ts)
+                        .reduce(worker.ts(), GcRules::min);
+        return GcRules.max(stored, lowest);
+    }
+
+    private long storedTxnSafePoint(GcScope scope, StoreSnapshot store) {
         KeyValue pair = store.get(txnSafePoint(scope));
         return pair == null ? 0 : decimal(pair);
     }
@@ -112,7 +142,7 @@ final class GcRecords {
                 : List.of(Op.Put.of(keys.apply(KeyPath.GC_HOLD_RELEASED), recovered.value()));
     }
 
-    private long readGcSafePoint(GcScope scope, StoreSnapshot store) {
+    long readGcSafePoint(GcScope scope, StoreSnapshot store) {
         KeyValue pair = store.get(gcSafePoint(scope));
         return pair == null ? 0 : decodeGcSafePoint(scope, pair);
     }
@@ -234,9 +264,9 @@ final class GcRecords {
     }
 
     /** Returns the writes that turn the stored state {@code before} into {@code after}. */
-    List<Op> writes(GcScope scope, GcState before, GcState after) {
+    List<Op> writes(GcScope scope, GcState before, GcState after, StoreSnapshot store) {
         List<Op> writes = new ArrayList<>();
-        if (before.txnSafePoint() != after.txnSafePoint()) {
+        if (storedTxnSafePoint(scope, store) != after.txnSafePoint()) {
             writes.add(put(txnSafePoint(scope), Long.toUnsignedString(after.txnSafePoint())));
         }
         if (before.gcSafePoint() != after.gcSafePoint()) {

@@ -29,9 +29,9 @@ import org.pdtoolkit.bytes.Bytes;
  */
 public final class GcRules {
     /**
-     * Id of the service safe point that older PD servers kept for TiDB's GC worker. This entry does
-     * not block GC. It is kept equal to the txn safe point so that an older PD server can still
-     * become leader.
+     * Id of the service safe point that PD's releases keep for TiDB's GC worker. This entry does
+     * not block GC. It records what a release has allowed GC to collect; each advance sets it to
+     * the txn safe point.
      */
     public static final Bytes GC_WORKER = Bytes.utf8("gc_worker");
 
@@ -131,12 +131,25 @@ public final class GcRules {
         return new GcChange<>(state.withGcSafePoint(target), new Advance(before, target));
     }
 
-    /** Like {@link #advanceGcSafePoint}, but ignores a smaller target, as legacy clients expect. */
-    public static GcChange<Advance> raiseGcSafePoint(GcState state, long target) {
-        long before = state.gcSafePoint();
-        return less(target, before)
-                ? new GcChange<>(state, new Advance(before, before))
-                : advanceGcSafePoint(state, target);
+    /**
+     * Advances the GC safe point for a legacy client, and ignores a smaller target. An application
+     * without TiDB makes no other call, so the txn safe point advances too, as far as the blockers
+     * allow.
+     */
+    public static GcChange<Advance> raiseGcSafePoint(GcState state, long target, long nowMillis) {
+        GcState allowed =
+                less(state.txnSafePoint(), target)
+                        ? advanceTxnSafePoint(state, target, nowMillis).next()
+                        : state;
+        return advanceGcSafePoint(
+                allowed, max(state.gcSafePoint(), min(target, allowed.txnSafePoint())));
+    }
+
+    /** Returns {@code target}, or the timestamp of the oldest unexpired barrier before it. */
+    static long limitByBarriers(GcState state, long target, long nowMillis) {
+        return blocker(unexpired(state.barriers(), nowMillis), state, Map.of(), target)
+                .map(Blocker::ts)
+                .orElse(target);
     }
 
     /** Sets a barrier, replacing any barrier with the same id, even one with a later timestamp. */
@@ -229,7 +242,15 @@ public final class GcRules {
         return changed;
     }
 
-    private static boolean less(long a, long b) {
+    static long max(long a, long b) {
+        return less(a, b) ? b : a;
+    }
+
+    static long min(long a, long b) {
+        return less(a, b) ? a : b;
+    }
+
+    static boolean less(long a, long b) {
         return Long.compareUnsigned(a, b) < 0;
     }
 

@@ -58,6 +58,10 @@ final class GcStore {
             return records.hold(scope, store);
         }
 
+        long gcSafePoint(GcScope scope) {
+            return records.readGcSafePoint(scope, store);
+        }
+
         long txnSafePoint(GcScope scope) {
             return records.readTxnSafePoint(scope, store);
         }
@@ -102,7 +106,9 @@ final class GcStore {
                     GcState before = view.state(scope, selection);
                     GcChange<T> change = decision.apply(before, view);
                     KeyValue revision = view.store().get(records.revision());
-                    return write(revision, records.writes(scope, before, change.next()))
+                    return write(
+                                    revision,
+                                    records.writes(scope, before, change.next(), view.store()))
                             .thenApply(written -> change.result());
                 };
         return changes.submit(() -> read(apply).thenCompose(written -> written));

@@ -151,6 +151,36 @@ public final class SafePoints {
         return scope;
     }
 
+    /**
+     * Returns the scope of the legacy v2 calls. As in PD's releases, every keyspace has its own,
+     * even under unified GC: a collector that has resolved the locks of one keyspace must not
+     * advance the safe point of the others.
+     *
+     * @throws ApiException if the keyspace does not exist
+     */
+    GcScope legacyScope(long keyspaceId) {
+        return keyspaceId < 0 || keyspaceId > KeyspaceDirectory.ID_MAX
+                ? GcScope.SHARED
+                : legacyScope(keyspace(keyspaceId));
+    }
+
+    private static GcScope legacyScope(KeyspaceMeta keyspace) {
+        return new GcScope(keyspace.getId(), keyspace.getName());
+    }
+
+    /** Returns whether a legacy scope belongs to a keyspace that unified GC also collects. */
+    private boolean alsoUnified(GcScope scope) {
+        return !scope.shared() && scope(scope.keyspaceId()).shared();
+    }
+
+    /** Limits a target by the barriers of unified GC, if they protect the scope's data too. */
+    private long limited(GcStore.View view, GcScope scope, long target) {
+        return alsoUnified(scope)
+                ? GcRules.limitByBarriers(
+                        view.state(GcScope.SHARED, BarrierSelection.SCOPED), target, nowMillis())
+                : target;
+    }
+
     private KeyspaceMeta keyspace(long id) {
         return keyspaces.get(id).orElseThrow(() -> new ApiException(DataErrors.KEYSPACE_NOT_FOUND));
     }
@@ -162,14 +192,34 @@ public final class SafePoints {
     }
 
     public CompletableFuture<GcRules.TxnAdvance> advanceTxnSafePoint(long keyspaceId, long target) {
-        return advanceTxnSafePoint(advanceableScope(keyspaceId), target);
-    }
-
-    CompletableFuture<GcRules.TxnAdvance> advanceTxnSafePoint(GcScope scope, long target) {
         return change(
-                scope,
+                advanceableScope(keyspaceId),
                 BarrierSelection.BLOCKERS,
                 s -> GcRules.advanceTxnSafePoint(s, target, nowMillis()));
+    }
+
+    /** Advances the txn safe point for a legacy client, and ignores a smaller target. */
+    CompletableFuture<GcRules.TxnAdvance> raiseTxnSafePoint(GcScope scope, long target) {
+        return store.change(
+                scope,
+                BarrierSelection.BLOCKERS,
+                (s, view) ->
+                        GcRules.advanceTxnSafePoint(
+                                s,
+                                GcRules.max(s.txnSafePoint(), limited(view, scope, target)),
+                                nowMillis()));
+    }
+
+    /** Returns the oldest timestamp at which a barrier can still protect the keyspace's data. */
+    CompletableFuture<Long> oldestProtectable(long keyspaceId) {
+        return store.read(view -> oldestProtectable(view, keyspaceId));
+    }
+
+    private long oldestProtectable(GcStore.View view, long keyspaceId) {
+        GcScope scope = legacyScope(keyspaceId);
+        return GcRules.max(
+                view.txnSafePoint(scope),
+                alsoUnified(scope) ? view.txnSafePoint(GcScope.SHARED) : 0);
     }
 
     public CompletableFuture<GcRules.Advance> advanceGcSafePoint(long keyspaceId, long target) {
@@ -206,30 +256,70 @@ public final class SafePoints {
      * a {@link GcHold}.
      */
     public CompletableFuture<GcRules.Advance> raiseGcSafePoint(long keyspaceId, long target) {
-        GcScope scope = advanceableScope(keyspaceId);
+        GcScope scope = legacyScope(keyspaceId);
         return store.change(
                         scope,
-                        BarrierSelection.NONE,
-                        (s, view) -> {
-                            if (Long.compareUnsigned(target, s.gcSafePoint()) <= 0) {
-                                state(view, scope, false).requireNotHeld();
-                            }
-                            return mapRuleException(() -> GcRules.raiseGcSafePoint(s, target));
-                        })
+                        BarrierSelection.BLOCKERS,
+                        (s, view) -> raise(view, scope, s, target))
                 .thenApply(advance -> recordProgress(scope, advance));
     }
 
+    private GcChange<GcRules.Advance> raise(
+            GcStore.View view, GcScope scope, GcState state, long target) {
+        KeyspaceGcState served = served(view, scope);
+        long current = served.state().gcSafePoint();
+        if (GcRules.less(current, target)) {
+            GcChange<GcRules.Advance> change =
+                    GcRules.raiseGcSafePoint(state, limited(view, scope, target), nowMillis());
+            if (GcRules.less(current, change.result().reached())) {
+                return change;
+            }
+        }
+        served.requireNotHeld();
+        return new GcChange<>(state, new GcRules.Advance(current, current));
+    }
+
     /**
-     * Returns the GC safe point. Rejects a keyspace that uses unified GC, and fails during a {@link
-     * GcHold}.
+     * Returns the state with a legacy scope's GC safe point. Under unified GC, the shared safe
+     * point stands in for one that the keyspace has never had, or may have lost in a recovery.
      */
+    private KeyspaceGcState served(GcStore.View view, GcScope scope) {
+        KeyspaceGcState own = state(view, scope, false);
+        long ts = own.state().gcSafePoint();
+        if (!alsoUnified(scope) || (ts != 0 && own.hold().isEmpty())) {
+            return own;
+        }
+        return new KeyspaceGcState(
+                scope.keyspaceId(),
+                false,
+                own.state().withGcSafePoint(GcRules.max(ts, view.gcSafePoint(GcScope.SHARED))),
+                view.hold(GcScope.SHARED));
+    }
+
+    /** Returns the GC safe point for a legacy client. Fails during a {@link GcHold}. */
     public CompletableFuture<Long> gcSafePoint(long keyspaceId) {
-        GcScope scope = advanceableScope(keyspaceId);
+        GcScope scope = legacyScope(keyspaceId);
         return store.read(
                 view -> {
-                    KeyspaceGcState current = state(view, scope, false);
+                    KeyspaceGcState current = served(view, scope);
                     current.requireNotHeld();
                     return current.state().gcSafePoint();
+                });
+    }
+
+    /** Like {@link #states}, but with the safe points that legacy v2 calls set under unified GC. */
+    public CompletableFuture<List<KeyspaceGcState>> legacyStates() {
+        return store.read(
+                view -> {
+                    List<KeyspaceGcState> states = states(view, false);
+                    states.replaceAll(
+                            state -> {
+                                GcScope scope = legacyScope(state.keyspaceId());
+                                return alsoUnified(scope) && view.gcSafePoint(scope) != 0
+                                        ? served(view, scope)
+                                        : state;
+                            });
+                    return states;
                 });
     }
 
@@ -245,16 +335,32 @@ public final class SafePoints {
                     GcRules.requirePositiveTtl(ttlSeconds);
                     return null;
                 });
-        return change(
-                scope(keyspaceId),
+        return setBarrier(scope(keyspaceId), keyspaceId, id, ts, ttlSeconds);
+    }
+
+    CompletableFuture<Barrier> setBarrier(
+            GcScope scope, long keyspaceId, Bytes id, long ts, long ttlSeconds) {
+        return store.change(
+                scope,
                 BarrierSelection.scoped(id),
-                s -> GcRules.setBarrier(s, id, ts, ttlSeconds, nowMillis()));
+                (s, view) -> {
+                    GcState strictest = s.withTxnSafePoint(oldestProtectable(view, keyspaceId));
+                    GcChange<Barrier> set =
+                            mapRuleException(
+                                    () ->
+                                            GcRules.setBarrier(
+                                                    strictest, id, ts, ttlSeconds, nowMillis()));
+                    return new GcChange<>(s.withBarriers(set.next().barriers()), set.result());
+                });
     }
 
     /** Deletes a barrier and returns it, if it existed. */
     public CompletableFuture<Optional<Barrier>> deleteBarrier(long keyspaceId, Bytes id) {
-        return change(
-                scope(keyspaceId), BarrierSelection.scoped(id), s -> GcRules.deleteBarrier(s, id));
+        return deleteBarrier(scope(keyspaceId), id);
+    }
+
+    CompletableFuture<Optional<Barrier>> deleteBarrier(GcScope scope, Bytes id) {
+        return change(scope, BarrierSelection.scoped(id), s -> GcRules.deleteBarrier(s, id));
     }
 
     /**
@@ -313,8 +419,7 @@ public final class SafePoints {
         List<GcScope> scopes = new ArrayList<>();
         keyspaces.all().stream()
                 .filter(SafePoints::mayBeRead)
-                .filter(KeyspaceDirectory::managesOwnGc)
-                .forEach(keyspace -> scopes.add(scope(keyspace)));
+                .forEach(keyspace -> scopes.add(legacyScope(keyspace)));
         keyspaces.unreadableIds().forEach(id -> scopes.add(new GcScope(id, "")));
         GcScope owner = GcScope.SHARED;
         long newest = view.txnSafePoint(owner);
@@ -375,21 +480,22 @@ public final class SafePoints {
      * first entry has the global barriers. Keyspaces that use unified GC have an empty state.
      */
     public CompletableFuture<List<KeyspaceGcState>> states(boolean barriers) {
+        return store.read(view -> states(view, barriers));
+    }
+
+    private List<KeyspaceGcState> states(GcStore.View view, boolean barriers) {
         BarrierSelection own = barriers ? BarrierSelection.SCOPED : BarrierSelection.NONE;
         GcState empty = GcState.ofSafePoints(0, 0);
-        return store.read(
-                view -> {
-                    List<KeyspaceGcState> states = new ArrayList<>();
-                    states.add(state(view, GcScope.SHARED, barriers));
-                    for (KeyspaceMeta keyspace : enabled()) {
-                        states.add(
-                                KeyspaceDirectory.managesOwnGc(keyspace)
-                                        ? scoped(view, scope(keyspace), own)
-                                        : new KeyspaceGcState(
-                                                keyspace.getId(), false, empty, Optional.empty()));
-                    }
-                    return states;
-                });
+        List<KeyspaceGcState> states = new ArrayList<>();
+        states.add(state(view, GcScope.SHARED, barriers));
+        for (KeyspaceMeta keyspace : enabled()) {
+            states.add(
+                    KeyspaceDirectory.managesOwnGc(keyspace)
+                            ? scoped(view, scope(keyspace), own)
+                            : new KeyspaceGcState(
+                                    keyspace.getId(), false, empty, Optional.empty()));
+        }
+        return states;
     }
 
     private <T> CompletableFuture<T> change(

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.wire.ApiException;
@@ -75,23 +76,31 @@ public final class ServiceSafePoints {
     public CompletableFuture<MinSafePoint> update(
             long keyspaceId, Bytes service, long ts, long ttlSeconds) {
         GcScope scope = safePoints.scope(keyspaceId);
+        GcScope own = safePoints.legacyScope(keyspaceId);
         if (service.equals(GcRules.GC_WORKER)) {
-            return advance(scope, ts, ttlSeconds);
+            return advance(own, ts, ttlSeconds);
         }
         if (service.equals(BACKUP) && scope.shared()) {
+            CompletableFuture<?> global =
+                    ttlSeconds > 0
+                            ? safePoints.setGlobalBarrier(service, ts, ttlSeconds)
+                            : safePoints.deleteGlobalBarrier(service);
+            // A release of PD has stored this service like any other.
             return ignoringTooLate(
-                            ttlSeconds > 0
-                                    ? safePoints.setGlobalBarrier(service, ts, ttlSeconds)
-                                    : safePoints.deleteGlobalBarrier(service))
+                            global.thenCompose(done -> safePoints.deleteBarrier(own, service)))
                     .thenCompose(done -> safePoints.newestTxnSafePoint())
                     .thenApply(newest -> new MinSafePoint(GcRules.GC_WORKER, newest.ts()));
         }
-        return ignoringTooLate(
+        Function<GcScope, CompletableFuture<?>> write =
+                in ->
                         ttlSeconds > 0
-                                ? safePoints.setBarrier(keyspaceId, service, ts, ttlSeconds)
-                                : safePoints.deleteBarrier(keyspaceId, service))
-                .thenCompose(done -> safePoints.state(keyspaceId, false))
-                .thenApply(now -> new MinSafePoint(GcRules.GC_WORKER, now.state().txnSafePoint()));
+                                ? safePoints.setBarrier(in, keyspaceId, service, ts, ttlSeconds)
+                                : safePoints.deleteBarrier(in, service);
+        CompletableFuture<?> written = write.apply(scope);
+        return ignoringTooLate(
+                        own.equals(scope) ? written : written.thenCompose(done -> write.apply(own)))
+                .thenCompose(done -> safePoints.oldestProtectable(keyspaceId))
+                .thenApply(oldest -> new MinSafePoint(GcRules.GC_WORKER, oldest));
     }
 
     private CompletableFuture<MinSafePoint> advance(GcScope scope, long ts, long ttlSeconds) {
@@ -99,7 +108,7 @@ public final class ServiceSafePoints {
             throw new ApiException(DataErrors.GC_COLLECTOR_TTL);
         }
         return safePoints
-                .advanceTxnSafePoint(scope, ts)
+                .raiseTxnSafePoint(scope, ts)
                 .thenApply(
                         advance ->
                                 advance.reached() == ts
@@ -110,7 +119,7 @@ public final class ServiceSafePoints {
 
     private static Bytes service(Optional<Blocker> blocker) {
         return blocker.map(b -> b.kind() == Blocker.Kind.SESSION ? SESSION.concat(b.id()) : b.id())
-                .orElseThrow();
+                .orElse(GcRules.GC_WORKER);
     }
 
     private static CompletableFuture<?> ignoringTooLate(CompletableFuture<?> update) {

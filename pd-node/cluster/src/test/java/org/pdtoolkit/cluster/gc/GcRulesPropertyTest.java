@@ -47,7 +47,7 @@ class GcRulesPropertyTest {
         return switch (chance.nextInt(7)) {
             case 0, 1 -> () -> GcRules.advanceTxnSafePoint(state, near, now);
             case 2 -> () -> GcRules.advanceGcSafePoint(state, near);
-            case 3 -> () -> GcRules.raiseGcSafePoint(state, near);
+            case 3 -> () -> GcRules.raiseGcSafePoint(state, near, now);
             case 4 -> () -> GcRules.setBarrier(state, id, near, ttl, now);
             case 5 ->
                     () ->

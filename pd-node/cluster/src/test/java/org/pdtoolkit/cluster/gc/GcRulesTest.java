@@ -134,13 +134,16 @@ class GcRulesTest {
     @Test
     void aSmallerLegacyTargetReturnsTheCurrentSafePoint() {
         GcState state = state(100, 80, "");
-        assertEquals(80, GcRules.raiseGcSafePoint(state, 70).result().reached());
-        assertEquals(state, GcRules.raiseGcSafePoint(state, 70).next());
-        assertEquals(90, GcRules.raiseGcSafePoint(state, 90).next().gcSafePoint());
-        refused(
-                Reason.GC_SAFE_POINT_BEYOND_TXN,
-                "80 101 100",
-                () -> GcRules.raiseGcSafePoint(state, 101));
+        assertEquals(80, GcRules.raiseGcSafePoint(state, 70, NOW).result().reached());
+        assertEquals(state, GcRules.raiseGcSafePoint(state, 70, NOW).next());
+        assertEquals(90, GcRules.raiseGcSafePoint(state, 90, NOW).next().gcSafePoint());
+    }
+
+    @Test
+    void aLegacyTargetAdvancesBothSafePointsUpToABarrier() {
+        GcState state = state(100, 80, "a:120");
+        assertEquals(state(101, 101, "a:120"), GcRules.raiseGcSafePoint(state, 101, NOW).next());
+        assertEquals(state(120, 120, "a:120"), GcRules.raiseGcSafePoint(state, 150, NOW).next());
     }
 
     @Test

@@ -351,4 +351,33 @@ class SafePointsTest {
         assertEquals(
                 List.of(new GcProgress(GcScope.NO_KEYSPACE, 40, 3_000, 30, 0)), timed.progress());
     }
+
+    @Test
+    void aLowerTargetOfTheGcWorkerReturnsTheMinimum() {
+        ServiceSafePoints services = new ServiceSafePoints(safePoints);
+        updated(services, "gc_worker", 100, Barrier.NEVER);
+        assertEquals("gc_worker 100", updated(services, "gc_worker", 60, Barrier.NEVER));
+    }
+
+    @Test
+    void v2CallsCollectOneKeyspaceUnderUnifiedGc() {
+        ServiceSafePoints services = new ServiceSafePoints(safePoints);
+        Bytes cdc = Bytes.utf8("cdc");
+        safePoints.raiseGcSafePoint(SHARED, 10).join();
+        assertEquals(10, safePoints.gcSafePoint(0).join());
+        assertEquals(10, safePoints.raiseGcSafePoint(0, 5).join().reached());
+        safePoints.setBarrier(0, cdc, 30, 60).join();
+        assertEquals(30, safePoints.raiseGcSafePoint(0, 50).join().reached());
+        assertEquals(30, safePoints.legacyStates().join().get(1).state().gcSafePoint());
+        assertEquals(10, safePoints.gcSafePoint(SHARED).join());
+        assertEquals(30, services.update(0, cdc, 20, 60).join().ts());
+        assertTrue(safePoints.setGlobalBarrier(cdc, 20, 60).isCompletedExceptionally());
+        services.update(0, cdc, 40, 60).join();
+        assertEquals(40, safePoints.raiseGcSafePoint(SHARED, 50).join().reached());
+        // The same id in another scope is another service.
+        services.update(SHARED, cdc, 0, 0).join();
+        assertEquals(40, services.update(0, GcRules.GC_WORKER, 50, Barrier.NEVER).join().ts());
+        services.update(0, cdc, 0, 0).join();
+        assertEquals(50, safePoints.raiseGcSafePoint(0, 50).join().reached());
+    }
 }

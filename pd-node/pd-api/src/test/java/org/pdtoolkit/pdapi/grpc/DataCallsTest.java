@@ -122,9 +122,7 @@ class DataCallsTest {
     @Test
     void legacyGcErrorsAreGrpcStatuses() {
         assertEquals(
-                "UNKNOWN [PD:gc:ErrGCSafePointExceedsTxnSafePoint]trying to update GC safe point to"
-                        + " a too large value that exceeds the txn safe point, current value: 0,"
-                        + " given: 100, current txn safe point: 0",
+                "new_safe_point: 100",
                 port.call(PDGrpc.getUpdateGCSafePointMethod(), "safe_point: 100"));
         assertEquals(
                 "UNKNOWN TTL of gc_worker's service safe point must be infinity",

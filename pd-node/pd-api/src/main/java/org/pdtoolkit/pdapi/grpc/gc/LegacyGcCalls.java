@@ -177,7 +177,7 @@ public final class LegacyGcCalls implements PdCalls {
 
     private CompletionStage<GetAllGCSafePointV2Response> allV2(GetAllGCSafePointV2Request request) {
         return safePoints
-                .states(false)
+                .legacyStates()
                 .thenApply(
                         all -> {
                             GetAllGCSafePointV2Response.Builder response =
