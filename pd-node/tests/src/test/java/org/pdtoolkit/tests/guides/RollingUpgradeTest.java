@@ -30,8 +30,8 @@ import org.pdtoolkit.tests.support.Elections;
  * property {@code upgrade.from} names a built checkout to use instead.
  */
 class RollingUpgradeTest {
-    /** The commit of the previous release, 0.4.0. */
-    private static final String RELEASE = "bcb7ae0";
+    /** The commit of the previous release, 0.5.0. */
+    private static final String RELEASE = "49c44413";
 
     private static final String LEADER_CHANGES = "pdctl member history -o raw --jq '.[].cause'";
 
