@@ -10,6 +10,7 @@ import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.ProxyFallback;
 import org.pdtoolkit.ctl.render.Console;
 
 /** Parses and runs a command line, and turns every failure into a message and an exit code. */
@@ -31,6 +32,7 @@ public final class CommandRunner implements Session.Runner {
     /** Runs the process's command line. Never throws. */
     public static ExitCode start(Console console, String[] words, Starter starter) {
         Session session = new Session(new CommandRunner(), console, Settings.BUILT_IN);
+        ProxyFallback.onFirstUse(console::note);
         try {
             ConfigFile config = ConfigFile.read(console);
             session =

@@ -11,6 +11,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -69,30 +70,28 @@ final class Dialer {
     }
 
     /**
-     * Returns the proxy that takes whole HTTP requests for the endpoint, or {@code null}. Proxies
-     * often allow tunnels only to port 443.
+     * An open connection.
+     *
+     * @param proxy the proxy that takes whole HTTP requests on the socket, or {@code null} if the
+     *     socket leads to the endpoint. Proxies often allow tunnels only to port 443
      */
-    ProxyServer httpProxy(Endpoint endpoint) {
-        ProxyServer proxy = endpoint.secure() ? null : ProxyRules.proxyFor(endpoint, environment);
-        return proxy == null || proxy.socks() ? null : proxy;
-    }
-
-    /** Returns the request line and the Host header for a connection from {@link #openHttp}. */
-    String requestStart(String method, Endpoint endpoint, String path) {
-        ProxyServer proxy = httpProxy(endpoint);
-        return method
-                + " "
-                + (proxy == null ? endpoint.prefix() : endpoint.base())
-                + path
-                + " HTTP/1.1\r\nHost: "
-                + endpoint.authority()
-                + "\r\n"
-                + (proxy == null ? "" : proxy.authorization());
+    record Link(Socket socket, Endpoint endpoint, ProxyServer proxy) {
+        /** Returns the request line and the Host header. */
+        String requestStart(String method, String path) {
+            return method
+                    + " "
+                    + (proxy == null ? endpoint.prefix() : endpoint.base())
+                    + path
+                    + " HTTP/1.1\r\nHost: "
+                    + endpoint.authority()
+                    + "\r\n"
+                    + (proxy == null ? "" : proxy.authorization());
+        }
     }
 
     /** Opens a connection for one HTTP/1.1 request. */
-    Socket openHttp(Endpoint endpoint, long deadline) throws NotSentException {
-        return open(endpoint, deadline, httpProxy(endpoint) == null, new String[0]);
+    Link openHttp(Endpoint endpoint, long deadline) throws NotSentException {
+        return open(endpoint, deadline, endpoint.secure(), new String[0]);
     }
 
     /**
@@ -102,10 +101,10 @@ final class Dialer {
      * @param protocols the ALPN protocols; empty to disable ALPN
      */
     Socket open(Endpoint endpoint, long deadline, String... protocols) throws NotSentException {
-        return open(endpoint, deadline, true, protocols);
+        return open(endpoint, deadline, true, protocols).socket();
     }
 
-    private Socket open(Endpoint endpoint, long deadline, boolean tunnel, String[] protocols)
+    private Link open(Endpoint endpoint, long deadline, boolean tunnel, String[] protocols)
             throws NotSentException {
         if (connection.isOffline()) {
             throw CtlException.usage(
@@ -116,12 +115,13 @@ final class Dialer {
         SSLSocketFactory factory = endpoint.secure() ? tls() : null;
         Socket socket = null;
         try {
-            socket = reach(endpoint, deadline, tunnel);
+            Link link = reach(endpoint, deadline, tunnel);
+            socket = link.socket();
             if (factory == null) {
-                return socket;
+                return link;
             }
             socket.setSoTimeout(millisTo(deadline));
-            return secure(factory, socket, endpoint, protocols);
+            return new Link(secure(factory, socket, endpoint, protocols), endpoint, null);
         } catch (IOException e) {
             close(socket);
             TlsDiagnosis diagnosis = TlsDiagnosis.of(e, endpoint, connection);
@@ -132,23 +132,96 @@ final class Dialer {
         }
     }
 
-    private Socket reach(Endpoint endpoint, long deadline, boolean tunnel) throws IOException {
+    private Link reach(Endpoint endpoint, long deadline, boolean tunnel) throws IOException {
         boolean proxied =
                 environment.containsKey("HTTPS_PROXY") || environment.containsKey("https_proxy");
         if (proxied && endpoint.secure() && !connection.cacert().isEmpty()) {
             // pd-ctl ignores the proxy once it has a CA, so use it only as a last resort.
             try {
-                return connect(endpoint, deadline);
+                return direct(endpoint, deadline);
             } catch (UnknownHostException | NoRouteToHostException | SocketTimeoutException e) {
                 if (ProxyRules.proxyFor(endpoint, environment) == null) {
                     throw e;
                 }
             }
         }
-        ProxyServer proxy = ProxyRules.proxyFor(endpoint, environment);
-        if (proxy == null) {
-            return connect(endpoint, deadline);
+        ProxyServer proxy;
+        try {
+            proxy = ProxyRules.proxyFor(endpoint, environment);
+        } catch (CtlException invalid) {
+            return fallBack(endpoint, deadline, invalid.getMessage()).orElseThrow(() -> invalid);
         }
+        return proxy == null
+                ? direct(endpoint, deadline)
+                : proxyOrDirect(proxy, endpoint, deadline, tunnel || proxy.socks());
+    }
+
+    /** Connects through the proxy, or directly if the proxy fails before a request is sent. */
+    private Link proxyOrDirect(ProxyServer proxy, Endpoint endpoint, long deadline, boolean tunnel)
+            throws IOException {
+        ProxyFallback.Route route = new ProxyFallback.Route(proxy, endpoint.base(), tunnel);
+        if (!ProxyFallback.WORKS.getOrDefault(route, true)) {
+            try {
+                return direct(endpoint, deadline);
+            } catch (IOException e) {
+                ProxyFallback.WORKS.remove(route);
+            }
+        }
+        // Leave time for the direct connection if the proxy hangs.
+        long halfway = deadline - (deadline - System.nanoTime()) / 2;
+        try {
+            if (!tunnel && !ProxyFallback.WORKS.getOrDefault(route, false)) {
+                requireForwarding(proxy, endpoint, halfway);
+                ProxyFallback.WORKS.put(route, true);
+            }
+            return new Link(
+                    through(proxy, endpoint, halfway, tunnel), endpoint, tunnel ? null : proxy);
+        } catch (IOException e) {
+            // Hide the kind of failure: a proxy that refuses connections says nothing about PD.
+            String failure =
+                    proxy
+                            + ": "
+                            + (e instanceof UnknownHostException
+                                    ? "unknown host name"
+                                    : e.getMessage());
+            Link link =
+                    fallBack(endpoint, deadline, failure)
+                            .orElseThrow(() -> new IOException(failure));
+            ProxyFallback.WORKS.put(route, false);
+            return link;
+        }
+    }
+
+    /** Sends a ping first, because a proxy's error does not say whether a write has reached PD. */
+    private void requireForwarding(ProxyServer proxy, Endpoint endpoint, long deadline)
+            throws IOException {
+        try (Socket socket = through(proxy, endpoint, deadline, false)) {
+            HttpResponseStream response = Probe.send(new Link(socket, endpoint, proxy), deadline);
+            int status = response.status();
+            if ((status == 403 || status == 407 || status >= 500)
+                    && response.error().code().isEmpty()) {
+                throw new IOException(
+                        status == 407 ? "a valid login is required" : "HTTP status " + status);
+            }
+        }
+    }
+
+    private Optional<Link> fallBack(Endpoint endpoint, long deadline, String proxyFailure) {
+        try {
+            Link link = direct(endpoint, deadline);
+            ProxyFallback.note(endpoint, proxyFailure);
+            return Optional.of(link);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Link direct(Endpoint endpoint, long deadline) throws IOException {
+        return new Link(connect(endpoint, deadline), endpoint, null);
+    }
+
+    private Socket through(ProxyServer proxy, Endpoint endpoint, long deadline, boolean tunnel)
+            throws IOException {
         Socket socket = null;
         try {
             socket = connect(proxy.address(), deadline);
@@ -166,13 +239,7 @@ final class Dialer {
             return socket;
         } catch (IOException e) {
             close(socket);
-            // Hide the kind of failure: a proxy that refuses connections says nothing about PD.
-            throw new IOException(
-                    proxy
-                            + ": "
-                            + (e instanceof UnknownHostException
-                                    ? "unknown host name"
-                                    : e.getMessage()));
+            throw e;
         }
     }
 

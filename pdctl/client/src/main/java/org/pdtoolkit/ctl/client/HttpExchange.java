@@ -42,15 +42,21 @@ final class HttpExchange {
      */
     Response run(Endpoint endpoint, Request request, BodyReader reader, long nanosMax)
             throws IOException {
-        byte[] message = message(endpoint, request);
+        String path = encoded(request.path());
+        byte[] rest = headersAndBody(request);
         long deadline = System.nanoTime() + nanosMax;
-        try (Socket socket = dial.openHttp(endpoint, deadline)) {
-            socket.getOutputStream().write(message);
+        Dialer.Link link = dial.openHttp(endpoint, deadline);
+        try (Socket socket = link.socket()) {
+            ByteArrayOutputStream message = new ByteArrayOutputStream();
+            message.writeBytes(
+                    link.requestStart(request.method(), path).getBytes(StandardCharsets.UTF_8));
+            message.writeBytes(rest);
+            message.writeTo(socket.getOutputStream());
             HttpResponseStream answer = new HttpResponseStream(socket, deadline);
             int status = answer.status();
-            if (status == PROXY_LOGIN_REQUIRED && dial.httpProxy(endpoint) != null) {
+            if (status == PROXY_LOGIN_REQUIRED && link.proxy() != null) {
                 throw new Dialer.NotSentException(
-                        new IOException(dial.httpProxy(endpoint) + ": a valid login is required"));
+                        new IOException(link.proxy() + ": a valid login is required"));
             }
             if (reader != null && status < 300) {
                 reader.read(answer);
@@ -68,12 +74,10 @@ final class HttpExchange {
         }
     }
 
-    private byte[] message(Endpoint endpoint, Request request) {
+    private byte[] headersAndBody(Request request) {
         String body = request.body() == null ? "" : request.body();
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-        StringBuilder head =
-                new StringBuilder(
-                        dial.requestStart(request.method(), endpoint, encoded(request.path())));
+        StringBuilder head = new StringBuilder();
         head.append("Connection: close\r\nAccept: */*\r\nUser-Agent: pdctl\r\n");
         head.append("X-Caller-ID: pdctl\r\n");
         String authorization = credentials.authorization();

@@ -63,26 +63,30 @@ public record Probe(long offsetMillis, long errorMillis, Instant certificateExpi
     static Probe measure(Endpoint endpoint, Connection connection, long nanosMax)
             throws IOException {
         long deadline = System.nanoTime() + nanosMax;
-        Dialer dialer = new Dialer(connection);
-        try (Socket socket = dialer.openHttp(endpoint, deadline)) {
-            return ping(dialer, socket, endpoint, deadline);
+        Dialer.Link link = new Dialer(connection).openHttp(endpoint, deadline);
+        try (Socket socket = link.socket()) {
+            return ping(link, socket, deadline);
         }
     }
 
-    private static Probe ping(Dialer dialer, Socket socket, Endpoint endpoint, long deadline)
-            throws IOException {
+    /** Sends a ping that the member handles itself. */
+    static HttpResponseStream send(Dialer.Link link, long deadline) throws IOException {
         String request =
-                dialer.requestStart("GET", endpoint, PING.path())
+                link.requestStart("GET", PING.path())
                         + "Connection: close\r\nUser-Agent: pdctl\r\n"
                         + "PD-Allow-follower-handle: true\r\n\r\n";
+        link.socket().getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+        return new HttpResponseStream(link.socket(), deadline);
+    }
+
+    private static Probe ping(Dialer.Link link, Socket socket, long deadline) throws IOException {
         Instant expiry =
                 socket instanceof SSLSocket tls
                         ? earliest(List.of(tls.getSession().getPeerCertificates()))
                         : null;
         long sent = System.currentTimeMillis();
-        socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-        HttpResponseStream response = new HttpResponseStream(socket, deadline);
-        ProxyServer proxy = dialer.httpProxy(endpoint);
+        HttpResponseStream response = send(link, deadline);
+        ProxyServer proxy = link.proxy();
         if (proxy != null && response.status() >= 400 && response.error().code().isEmpty()) {
             throw new Dialer.NotSentException(
                     new IOException(proxy + ": HTTP status " + response.status()));

@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,10 +40,15 @@ class DialerTest {
     @AfterEach
     void stop() throws IOException {
         server.close();
+        ProxyFallback.WORKS.clear();
     }
 
     /** Sends the responses to the next client, and returns all that the client sends. */
     private CompletableFuture<String> serve(String responses) {
+        return serve(server, responses);
+    }
+
+    private static CompletableFuture<String> serve(ServerSocket server, String responses) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try (Socket socket = server.accept();
@@ -53,7 +59,8 @@ class DialerTest {
                     } catch (IOException e) {
                         return e.toString();
                     }
-                });
+                },
+                task -> new Thread(task).start());
     }
 
     private Dialer dialer(String proxyUrlStart) {
@@ -90,7 +97,7 @@ class DialerTest {
 
     @Test
     void anHttpProxyGetsTheWholeRequest() throws IOException {
-        CompletableFuture<String> request = serve(OK);
+        CompletableFuture<String> request = serve(OK).thenCompose(probe -> serve(OK));
         assertEquals("ok", ping(dialer("http://a:b%40@"), PD));
         assertTrue(
                 request.join()
@@ -117,6 +124,37 @@ class DialerTest {
                 request.join()
                         .startsWith(
                                 "\5\2\0\2" + "\1\1a\1b" + "\5\1\0\3\7pd.test\tK" + "GET /ping "));
+    }
+
+    /** A status of 0 stands for a proxy that is down. */
+    @ParameterizedTest
+    @CsvSource({"http, 0", "socks5, 0", "ftp, 0", "http, 403", "http, 407", "http, 502"})
+    void aWriteGoesDirectlyIfTheProxyCannotConnect(String scheme, int status) throws IOException {
+        String proxy = scheme + "://a:secret@127.0.0.1:" + server.getLocalPort();
+        InetAddress loopback = server.getInetAddress();
+        Dialer dialer =
+                new Dialer(
+                        CONNECTION,
+                        Map.of("HTTP_PROXY", proxy),
+                        host -> new InetAddress[] {loopback});
+        List<String> notes = new ArrayList<>();
+        ProxyFallback.onFirstUse(notes::add);
+        try (ServerSocket pd = new ServerSocket(0, 1, loopback)) {
+            if (status == 0) {
+                server.close();
+            }
+            CompletableFuture<String> proxied =
+                    serve("HTTP/1.1 " + status + " No\r\nContent-Length: 0\r\n\r\n");
+            CompletableFuture<String> direct = serve(pd, OK);
+            Endpoint endpoint = Endpoint.parseList("pd.test:" + pd.getLocalPort()).get(0);
+            Request write = new Request("write", "POST", "/x", "{}");
+            assertTrue(new HttpExchange(CONNECTION, dialer).run(endpoint, write, null, NANOS).ok());
+            assertTrue(direct.join().startsWith("POST /x HTTP/1.1"), direct.join());
+            assertFalse(direct.join().contains("Proxy-Authorization"), direct.join());
+            assertFalse(proxied.join().contains("POST"), proxied.join());
+            assertTrue(notes.get(0).contains("connected directly"), notes.get(0));
+            assertFalse(notes.get(0).contains("secret"), notes.get(0));
+        }
     }
 
     /** {@code pdctl recover} takes "refused" to mean that the member is not running. */
