@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.Json;
 
 /** Tests that leader transfer and resign wait for the new leader, and report a timeout. */
@@ -141,5 +143,42 @@ class LeaderTransferTest {
         assertEquals(0, cli.exit());
         assertEquals("Success!\n", cli.out());
         assertTrue(cli.err().contains("pd1 is the only member"), cli.err());
+    }
+
+    @Test
+    void aTerminalShowsTheNewLeaderAndNoMissingOne() {
+        pd.on(MEMBERS, 200, Bodies.members("pd1")).on(TO_PD2, 200, "");
+        for (int i = 0; i < 3; i++) {
+            pd.on(MEMBERS, 503, "no leader");
+        }
+        pd.on(MEMBERS, 200, Bodies.members("pd2"));
+        Cli cli = Cli.onTerminal(80, "-u", pd.url(), "member", "leader", "transfer", "pd2");
+        assertTrue(
+                cli.out().startsWith("Success! pd2 leads now; the transfer from pd1 took "),
+                cli.out());
+        assertEquals("", cli.err());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    5 | true  | pd1 (priority 5) will take over from pd2 (0) within 2m.
+                    5 | false | pd2 stays the leader. pd1 has priority 5, but cannot lead now: no
+                    0 | true  | pd2 stays the leader: no member has a priority above its 0.
+                    """)
+    void aTerminalShowsTheEffectOfAPriority(int priority, boolean healthy, String expected) {
+        pd.on(MEMBERS, 200, Bodies.members("pd2", priority, "pd1", "pd2"))
+                .on("POST /pd/api/v1/members/name/pd1", 200, "")
+                .on("GET /pd/api/v1/config", 200, "{\"LeaderPriorityCheckInterval\":\"2m0s\"}")
+                .on(
+                        "GET /pd/api/v1/health",
+                        200,
+                        "[{\"name\":\"pd1\",\"health\":" + healthy + "}]");
+        String[] words = {"-u", pd.url(), "member", "leader_priority", "pd1", "" + priority};
+        String shown = Cli.onTerminal(200, words).out();
+        assertTrue(shown.startsWith("Success! " + expected), shown);
+        assertEquals(new Cli(0, "Success!\n", ""), Cli.run(words));
     }
 }

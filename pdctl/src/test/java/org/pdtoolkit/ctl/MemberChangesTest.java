@@ -174,7 +174,7 @@ class MemberChangesTest {
         assertEquals(exit, cli.exit(), cli.err());
         assertTrue((cli.out() + cli.err()).contains(text), cli.out() + cli.err());
         assertTrue(
-                pd.calls().stream().allMatch(call -> call.matches("GET .*|MemberList")),
+                pd.calls().stream().allMatch(call -> call.matches("GET .*|MemberList|Status")),
                 pd.calls()::toString);
     }
 

@@ -90,9 +90,9 @@ class ResponsesTest {
 
     @Test
     void aReadThatIsRefusedForGoodIsNotRepeated() {
-        pd.on("GET /pd/api/v1/health", 404, "\"gone\"");
+        pd.on("GET /pd/api/v1/members", 404, "\"gone\"");
 
-        Cli cli = Cli.run("-u", pd.url() + "," + pd.url(), "health");
+        Cli cli = Cli.run("-u", pd.url() + "," + pd.url(), "member");
 
         assertEquals(3, cli.exit());
         assertEquals(1, pd.requests().size());
@@ -122,8 +122,8 @@ class ResponsesTest {
     }
 
     @Test
-    void aRefusedWriteIsNotTriedElsewhere() {
-        pd.on("POST /pd/api/v1/members/name/pd1", 503, "no leader");
+    void aWriteThatMayHaveReachedTheLeaderIsNotTriedElsewhere() {
+        pd.on("POST /pd/api/v1/members/name/pd1", 500, "[PD:apiutil:ErrRedirect]redirect failed");
 
         Cli cli = Cli.run("-u", pd.url() + "," + pd.url(), "member", "leader_priority", "pd1", "3");
 

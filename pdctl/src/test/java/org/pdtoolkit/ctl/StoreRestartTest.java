@@ -80,12 +80,23 @@ class StoreRestartTest {
     }
 
     @Test
-    void anotherUsersMaintenanceIsEndedOnlyByForce() {
+    void anotherUserRenewsAndEndsAMaintenanceWithANote() {
         pd.maintenance.put("1", "bob@elsewhere");
+        assertExit(0, "by bob@elsewhere", run("store maintenance begin 1"));
+        assertExit(7, "by bob@elsewhere", run("store maintenance begin 1 --exclusive"));
+        assertEquals(Map.of("1", "bob@elsewhere"), pd.maintenance);
+        assertExit(0, "by bob@elsewhere", run("store maintenance end 1"));
+        assertEquals(Map.of(), pd.maintenance);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"bob@elsewhere (exclusive)", "bob@elsewhere (restart)"})
+    void aHeldMaintenanceIsEndedOnlyByForce(String owner) {
+        pd.maintenance.put("1", owner);
         for (String command : List.of("begin 1", "end 1", "end 1 --now")) {
             assertExit(7, "by bob@elsewhere", run("store maintenance " + command));
         }
-        assertEquals(Map.of("1", "bob@elsewhere"), pd.maintenance);
+        assertEquals(Map.of("1", owner), pd.maintenance);
         assertExit(0, "", run("store maintenance end 1 --force"));
         assertEquals(Map.of(), pd.maintenance);
     }
@@ -161,7 +172,7 @@ class StoreRestartTest {
         pd.faults.add("leading");
 
         assertExit(7, "store 2 is in maintenance", restart("", RESTART));
-        assertExit(7, "by ana", run("store maintenance begin 1 2"));
+        assertExit(5, "by ana", run("store maintenance begin 1 2 --limit 1ms"));
         assertExit(5, "leaders left", run("store maintenance begin 1 --limit 1ms"));
 
         assertEquals(Map.of("2", "ana"), pd.maintenance);

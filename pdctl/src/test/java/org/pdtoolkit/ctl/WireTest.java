@@ -23,7 +23,7 @@ class WireTest {
             Thread thread = new Thread(() -> serve(server, answer, bytesAtOnce, pauseMillis));
             thread.start();
             String url = "http://127.0.0.1:" + server.getLocalPort();
-            String[] words = ("-u " + url + " " + String.join(" ", more) + " health").split(" +");
+            String[] words = ("-u " + url + " " + String.join(" ", more) + " member").split(" +");
             Cli cli = Cli.run(words);
             thread.join();
             return cli;

@@ -106,16 +106,20 @@ public final class Invocation {
     public TableNames names() {
         if (names == null) {
             boolean asked = flag(GlobalOptions.NAMES);
-            boolean forPeople =
-                    session.console().tty().out()
-                            && settings.jq() == null
-                            && (settings.format() == null || settings.format() == Format.TABLE);
+
             names =
-                    (asked || forPeople) && !tidb().isOff()
+                    (asked || isForPeople()) && !tidb().isOff()
                             ? TableNames.of(tidb(), isQuick(), this::note)
                             : TableNames.NONE;
         }
         return names;
+    }
+
+    /** Returns whether the output goes to a terminal, in no format that a script would ask for. */
+    public boolean isForPeople() {
+        return session.console().tty().out()
+                && settings.jq() == null
+                && (settings.format() == null || settings.format() == Format.TABLE);
     }
 
     public boolean isDryRun() {
@@ -237,6 +241,11 @@ public final class Invocation {
 
     public void success(Map<String, ?> details) {
         show(View.success(details));
+    }
+
+    /** Like {@link #success(Map)}, but adds the outcome in words on a terminal. */
+    public void success(Map<String, ?> details, Supplier<String> outcome) {
+        show(isForPeople() ? new WriteResults.Done(outcome.get()) : View.success(details));
     }
 
     public void note(String text) {

@@ -214,7 +214,7 @@ class ShellTest {
 
         type(pd.url(), "broken \tx" + CTRL_C + "ran\tso\t7\n" + CTRL_D);
 
-        assertEquals("Success!\n", out(), screen() + err);
+        assertEquals("Success! 'pdctl member' shows who leads.\n", out(), screen() + err);
     }
 
     @Test
@@ -253,7 +253,10 @@ class ShellTest {
 
         type(pd.url(), "memb\tleader_\tso\t7\n" + "clus\t--out\tjs\t\n" + CTRL_D);
 
-        assertEquals("Success!\n{\n  \"id\": 1\n}\n", out(), screen() + err);
+        assertEquals(
+                "Success! 'pdctl member' shows who leads.\n{\n  \"id\": 1\n}\n",
+                out(),
+                screen() + err);
         assertTrue(
                 pd.requests()
                         .contains("POST /pd/api/v1/members/name/south {\"leader-priority\":7}"));

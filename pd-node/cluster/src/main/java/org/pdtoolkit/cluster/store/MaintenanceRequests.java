@@ -115,7 +115,8 @@ public final class MaintenanceRequests {
 
     /**
      * Begins or renews the maintenance of all the stores, or of none. Fails with an {@link
-     * ApiException} if a store is unknown, a tombstone, or in another owner's maintenance.
+     * ApiException} if a store is unknown, a tombstone, or in a maintenance that the caller may not
+     * renew ({@link Maintenance#mayRenew}).
      */
     public CompletableFuture<Outcome> begin(Begin request) {
         return begins.submit(
@@ -173,6 +174,7 @@ public final class MaintenanceRequests {
     private static Change<Outcome> write(Cluster now, Begin request, OutageVerdict verdict) {
         Change.Writes writes = new Change.Writes();
         List<Long> renewed = new ArrayList<>();
+        List<String> notes = new ArrayList<>();
         long expires = now.unixMillis() + request.millis();
         for (long id : request.stores()) {
             Store store = existing(now, id);
@@ -181,9 +183,14 @@ public final class MaintenanceRequests {
                     new Maintenance(
                             now.unixMillis(), expires, request.who(), store.info().startSeconds());
             if (old != null) {
-                if (!old.who().equals(request.who())) {
+                if (!Maintenance.mayRenew(request.who(), old.who())) {
                     throw new ApiException(
                             RequestErrors.MAINTENANCE_OWNED, Long.toUnsignedString(id), old.who());
+                }
+                if (!old.who().equals(request.who())) {
+                    notes.add(
+                            "the maintenance of store %s was begun by %s"
+                                    .formatted(Long.toUnsignedString(id), old.who()));
                 }
                 renewed.add(id);
                 next = old.extendedTo(expires);
@@ -196,11 +203,12 @@ public final class MaintenanceRequests {
                                 null,
                                 statuses(after, request.stores()),
                                 renewed,
-                                warnings(after, verdict)));
+                                warnings(after, verdict, notes)));
     }
 
-    private static List<String> warnings(Scheduling state, OutageVerdict verdict) {
-        List<String> warnings = new ArrayList<>();
+    private static List<String> warnings(
+            Scheduling state, OutageVerdict verdict, List<String> notes) {
+        List<String> warnings = new ArrayList<>(notes);
         if (verdict != null) {
             verdict.problems().forEach(problem -> warnings.add(problem.message()));
         }

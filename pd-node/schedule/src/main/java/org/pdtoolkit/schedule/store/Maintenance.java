@@ -10,6 +10,22 @@ package org.pdtoolkit.schedule.store;
  *     proves a restart
  */
 public record Maintenance(long sinceMillis, long expiresMillis, String who, long startSeconds) {
+    /** Follows the user's name as the owner of a maintenance that {@code store restart} began. */
+    public static final String BY_RESTART = " (restart)";
+
+    /** Follows the name of an owner who has asked that no other user renews or ends it. */
+    public static final String EXCLUSIVE = " (exclusive)";
+
+    /** Returns whether this owner shares a maintenance with no other user. */
+    public static boolean isExclusive(String who) {
+        return who.endsWith(BY_RESTART) || who.endsWith(EXCLUSIVE);
+    }
+
+    /** Returns whether {@code who} may renew the maintenance of {@code owner}. */
+    public static boolean mayRenew(String who, String owner) {
+        return who.equals(owner) || !(isExclusive(who) || isExclusive(owner));
+    }
+
     /** Returns this maintenance with a later expiry. An earlier time changes nothing. */
     public Maintenance extendedTo(long unixMillis) {
         return new Maintenance(sinceMillis, Math.max(expiresMillis, unixMillis), who, startSeconds);

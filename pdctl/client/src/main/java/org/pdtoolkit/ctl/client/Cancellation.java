@@ -31,7 +31,7 @@ public final class Cancellation {
     }
 
     /** Binds this instance to the current thread. */
-    void enter() {
+    public void enter() {
         OF_THREAD.set(this);
     }
 

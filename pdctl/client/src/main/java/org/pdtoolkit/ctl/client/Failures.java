@@ -55,6 +55,11 @@ final class Failures {
             membersByWhy.merge(
                     failure.why(), failure.endpoint().toString(), (all, one) -> all + ", " + one);
         }
+        Failure last = failures.get(failures.size() - 1);
+        if (!request.isRead() && last.exit() != ExitCode.CANNOT_CONNECT) {
+            // Only the last member may have handled a write, so its outcome is the write's.
+            best = last;
+        }
         List<String> findings = new ArrayList<>();
         membersByWhy.forEach((why, members) -> findings.add(members + " " + why));
         String message = "cannot " + request.what() + ": " + String.join("; ", findings);

@@ -106,7 +106,7 @@ public final class GrpcCall {
 
     /**
      * Calls a unary method that changes the cluster, at most once. The next endpoint is tried only
-     * if the request was not sent or a learner rejected it.
+     * if the request was not sent or a learner or a member without a leader rejected it.
      *
      * @throws CtlException with {@link ExitCode#UNKNOWN_OUTCOME} if the request was sent but got no
      *     response
@@ -179,13 +179,17 @@ public final class GrpcCall {
         List<Failures.Failure> failures = new ArrayList<>();
         for (Endpoint endpoint : endpoints) {
             boolean next = request.isRead();
+            // With this header, a member without a leader refuses at once instead of waiting for
+            // one.
+            boolean hasOther = !request.isRead() && failures.size() < endpoints.size() - 1;
+            Request sent = hasOther ? request.withHeader("hasleader", "true") : request;
             try {
                 Transport transport = connection.transport();
                 GrpcReply reply =
                         transport == null || reader != null
-                                ? send(endpoint, request, message, reader)
+                                ? send(endpoint, sent, message, reader)
                                 : transport.grpc(
-                                        endpoint, request, message, connection.timeout().toNanos());
+                                        endpoint, sent, message, connection.timeout().toNanos());
                 if (reply.status() == GrpcStatus.OK) {
                     lastError = reply.error();
                     return reply.message();
@@ -193,7 +197,9 @@ public final class GrpcCall {
                 String text = reply.statusMessage();
                 failures.add(
                         Failures.grpcStatus(endpoint, method, reply.status(), text, reply.error()));
-                next |= ServerErrors.means(text, Reason.SENT_TO_LEARNER);
+                next |=
+                        ServerErrors.means(text, Reason.SENT_TO_LEARNER)
+                                || ServerErrors.means(text, Reason.NO_RAFT_LEADER);
             } catch (Dialer.NotSentException e) {
                 Cancellation.check();
                 failures.add(Failures.notSent(endpoint, e));

@@ -3,8 +3,10 @@ package org.pdtoolkit.ctl.client;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -13,7 +15,8 @@ import java.util.function.Consumer;
  * The HTTP client for a PD cluster. Tries the endpoints in order until one succeeds.
  *
  * <p>A read request is retried on the next member after any failure that may be specific to one
- * member. A write request is retried only if it was never sent, so it is applied at most once.
+ * member. A write request is retried only if it was never sent or a member refused to handle it, so
+ * it is applied at most once.
  *
  * <p>Not thread-safe. The caller's {@link Cancellation} aborts a request.
  */
@@ -53,6 +56,19 @@ public final class PdClient {
         other.first = first;
         other.onWait = onWait == null ? null : () -> {};
         return other;
+    }
+
+    /** Returns a client for reads that starts at the same member, and never waits for a leader. */
+    public PdClient withoutWaiting() {
+        return copyForThread().waitingForLeader(null);
+    }
+
+    /** Returns a client for reads that tries these addresses before the connection's own. */
+    public PdClient preferring(List<Endpoint> preferred) {
+        Set<Endpoint> all = new LinkedHashSet<>(preferred);
+        all.addAll(connection.endpoints());
+        return new PdClient(connection.withEndpoints(List.copyOf(all)), transport)
+                .waitingForLeader(onWait);
     }
 
     public Connection connection() {
@@ -300,7 +316,10 @@ public final class PdClient {
                 }
                 failure = Failures.status(answer);
                 boolean known = failure.exit() != ExitCode.NOT_FOUND;
-                next = request.isRead() && answer.status() >= 500 && known;
+                boolean repeatable =
+                        request.isRead()
+                                || ServerErrors.means(answer.message(), Reason.NOT_HANDLED);
+                next = repeatable && answer.status() >= 500 && known;
             } catch (Dialer.NotSentException e) {
                 Cancellation.check();
                 failure = Failures.notSent(endpoint, e);

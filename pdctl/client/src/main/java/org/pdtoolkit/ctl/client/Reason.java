@@ -10,6 +10,10 @@ public enum Reason {
     MISSING_OBJECT,
     NOT_BOOTSTRAPPED,
     NO_LEADER,
+    /** The member refused the request before it handled or forwarded it, so nothing was changed. */
+    NOT_HANDLED,
+    /** etcd has no leader to propose a request to. */
+    NO_RAFT_LEADER,
     /** The server gave up waiting, so the request may still take effect. */
     SERVER_TIMEOUT,
     /** A request without TLS reached a TLS port. */

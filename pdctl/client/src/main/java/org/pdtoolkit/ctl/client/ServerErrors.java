@@ -23,6 +23,16 @@ final class ServerErrors {
                     "(?i)^$|^null$|panic|runtime error|internal (server"
                             + " )?error|exception|\\[PD:(etcd|leveldb|os|io|grpc):");
 
+    /**
+     * Matches the whole response of a member that has no leader to pass a request to. As part of a
+     * longer message, these words may come from a handler that has begun its work. After "redirect
+     * failed", the leader may have received the request.
+     */
+    private static final Pattern NOT_HANDLED =
+            Pattern.compile(
+                    "(\\[PD:\\w+:\\w+])?(redirect finds no leader|redirect to not leader"
+                            + "|leader is nil|server not started|no leader|no service)");
+
     private static final Pattern WRONG_TYPE =
             Pattern.compile(
                     "json: cannot unmarshal (.+?) into Go struct field"
@@ -52,6 +62,8 @@ final class ServerErrors {
                             || said.contains("ErrServerNotStarted")
                             || said.contains("etcdserver: no leader")
                             || said.contains("not leader");
+            case NOT_HANDLED -> NOT_HANDLED.matcher(said).matches();
+            case NO_RAFT_LEADER -> said.equals("etcdserver: no leader");
             case SERVER_TIMEOUT ->
                     said.contains("etcdserver: request timed out")
                             || said.contains("context deadline exceeded");

@@ -60,6 +60,13 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
      * @param stored further client URLs, such as those in an inspected data directory
      */
     public static Discovery read(Connection connection, List<String> stored) {
+        return read(connection, stored, false);
+    }
+
+    /**
+     * With {@code needsState}, ignores the member list of an address that reports no Raft state.
+     */
+    static Discovery read(Connection connection, List<String> stored, boolean needsState) {
         Connection quick = quick(connection);
         List<MemberReport> reports = new ArrayList<>();
         List<NoResponse> silent = new ArrayList<>();
@@ -70,7 +77,8 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
         while (!next.isEmpty()) {
             List<Endpoint> round = next.stream().filter(asked::add).toList();
             next.clear();
-            for (Outcome outcome : ParallelReads.map(round, endpoint -> ask(endpoint, quick))) {
+            for (Outcome outcome :
+                    ParallelReads.map(round, endpoint -> ask(endpoint, quick, needsState))) {
                 if (outcome.report() == null) {
                     silent.add(outcome.silence());
                     continue;
@@ -132,17 +140,21 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
     }
 
     private static MemberReport tryRead(MemberReport report, Connection connection) {
-        try {
-            new PdClient(connection.withEndpoints(Endpoint.parseList(report.source())))
-                    .getLocal("confirm the quorum", LINEARIZABLE_READ);
-            return report.afterLinearizableRead();
-        } catch (CtlException e) {
-            Cancellation.check();
-            return report;
-        }
+        return readsLinearizably(connection.withEndpoints(Endpoint.parseList(report.source())))
+                ? report.afterLinearizableRead()
+                : report;
     }
 
-    private static Outcome ask(Endpoint endpoint, Connection connection) {
+    /**
+     * Returns whether a read succeeds that the member can serve only with a leader and a quorum.
+     */
+    static boolean readsLinearizably(Connection member) {
+        return Cancellation.orElse(
+                () -> new PdClient(member).getLocal("confirm the quorum", LINEARIZABLE_READ).ok(),
+                false);
+    }
+
+    private static Outcome ask(Endpoint endpoint, Connection connection, boolean needsState) {
         Probe probe;
         try {
             probe = Probe.of(endpoint, connection);
@@ -152,10 +164,11 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
             }
             return new Outcome(null, NoResponse.of(endpoint, e));
         }
-        return new Outcome(report(probe, connection.withEndpoints(List.of(endpoint))), null);
+        return new Outcome(
+                report(probe, connection.withEndpoints(List.of(endpoint)), needsState), null);
     }
 
-    private static MemberReport report(Probe probe, Connection member) {
+    private static MemberReport report(Probe probe, Connection member, boolean needsState) {
         ProtoMessage response = null;
         CtlException failure = null;
         try {
@@ -172,7 +185,7 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
                 identity == null ? identity(response, metrics) : identity,
                 status,
                 false,
-                list(member),
+                needsState && status.role() == Role.UNKNOWN ? List.of() : list(member),
                 probe,
                 status.role() == Role.UNKNOWN ? failure : null);
     }

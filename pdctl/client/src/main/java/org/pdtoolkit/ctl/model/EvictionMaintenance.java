@@ -15,6 +15,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.schedule.store.Maintenance;
 
 /**
  * Store maintenance on a server without an endpoint for it: a leader eviction, and a record in the
@@ -35,10 +36,10 @@ record EvictionMaintenance(PdClient client) implements StoreMaintenance {
         return false;
     }
 
-    /** Returns a call to a member that responds now, since a write is not repeated on the next. */
+    /** Returns a call that starts at a member that responds now: a write is sent only once. */
     private GrpcCall etcd() {
         Endpoint member = client.get("get the members", Members.PATH).from();
-        return new GrpcCall(client.connection().withEndpoints(List.of(member)));
+        return new GrpcCall(client.preferring(List.of(member)).connection());
     }
 
     private Map<Long, Object> records() {
@@ -85,7 +86,7 @@ record EvictionMaintenance(PdClient client) implements StoreMaintenance {
             record.put(EVICTED_BEFORE, evicted.contains(id));
             putIfAbsent(key(id), Json.compact(record));
             Object stored = records().getOrDefault(id, record);
-            if (!Json.text(stored, "who").equals(who)) {
+            if (!Maintenance.mayRenew(who, Json.text(stored, "who"))) {
                 throw entry(id, stored).refusal("wait until its owner has ended it");
             }
             if (!evicted.contains(id)) {

@@ -1,7 +1,9 @@
 package org.pdtoolkit.ctl.model;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 
@@ -37,5 +39,15 @@ public record MemberHealth(String name, String id, List<String> clientUrls, bool
                             Json.text(item, "health").equals("true")));
         }
         return members;
+    }
+
+    /** Returns this entry in the form of PD's response. */
+    public Map<String, Object> json() {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("name", name);
+        json.put("member_id", new Json.Num(id));
+        json.put("client_urls", clientUrls.isEmpty() ? null : clientUrls);
+        json.put("health", healthy);
+        return json;
     }
 }

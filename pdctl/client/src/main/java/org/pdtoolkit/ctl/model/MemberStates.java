@@ -141,13 +141,25 @@ public record MemberStates(
      * @throws CtlException if no endpoint returns the member list
      */
     public static MemberStates read(Connection connection) {
-        Discovery found = Discovery.read(connection, List.of());
+        return choose(connection, Discovery.read(connection, List.of()))
+                .orElseThrow(() -> noMemberList(connection));
+    }
+
+    /** Like {@link #read}, but returns empty unless an endpoint reports its Raft state. */
+    static Optional<MemberStates> readIfReported(Connection connection) {
+        return choose(connection, Discovery.read(connection, List.of(), true));
+    }
+
+    private static Optional<MemberStates> choose(Connection connection, Discovery found) {
         List<HistoryGroup> groups = HistoryGroup.of(found.reports());
-        HistoryGroup chosen =
-                connection.endpoints().stream()
-                        .flatMap(e -> groups.stream().filter(group -> respondsAt(group, e.base())))
-                        .max(Comparator.comparing(HistoryGroup::hasQuorum))
-                        .orElseThrow(() -> noMemberList(connection));
+        return connection.endpoints().stream()
+                .flatMap(e -> groups.stream().filter(group -> respondsAt(group, e.base())))
+                .max(Comparator.comparing(HistoryGroup::hasQuorum))
+                .map(chosen -> of(chosen, groups, found));
+    }
+
+    private static MemberStates of(
+            HistoryGroup chosen, List<HistoryGroup> groups, Discovery found) {
         List<HistoryGroup> foreign = groups.stream().filter(g -> !g.equals(chosen)).toList();
         return new MemberStates(
                 chosen.members().stream().map(listed -> member(listed, chosen, found)).toList(),
@@ -229,6 +241,27 @@ public record MemberStates(
         return members.stream()
                 .filter(member -> member.role() == Role.LEADER)
                 .max(Comparator.comparingLong(member -> member.status().term()));
+    }
+
+    /** Returns the addresses that respond: the leader's first, and those without a leader last. */
+    public List<Endpoint> endpoints() {
+        return reachable().stream()
+                .sorted(
+                        Comparator.comparing((Member m) -> !m.status().namesLeader())
+                                .thenComparingLong(m -> -m.status().term())
+                                .thenComparing(Member::role))
+                .flatMap(member -> member.endpoints().stream())
+                .toList();
+    }
+
+    /** Returns how many committed entries a member lacks, or {@code null} if that is unknown. */
+    public Long lagOf(Status status) {
+        if (status.role() == Role.UNREACHABLE || status.role() == Role.UNKNOWN) {
+            return null;
+        }
+        return raftLeader()
+                .map(leader -> Math.max(0, leader.status().commitIndex() - status.commitIndex()))
+                .orElse(null);
     }
 
     /** Lists the labels of members, separated by commas. */

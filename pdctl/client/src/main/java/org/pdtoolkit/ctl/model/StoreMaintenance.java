@@ -13,6 +13,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.schedule.store.Maintenance;
 
 /**
  * The stores that are in maintenance: they take no leaders, and may stop at any moment. pd-node
@@ -24,9 +25,6 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
     /** The longest maintenance that pd-node grants. */
     Duration DURATION_MAX = Duration.ofDays(7);
 
-    /** Follows the user's name as the owner of a maintenance that {@code store restart} began. */
-    String BY_RESTART = " (restart)";
-
     /**
      * The maintenance of one store.
      *
@@ -36,7 +34,20 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
     record Entry(long store, Instant since, Optional<Instant> expires, String who, long startTime) {
         /** Returns whether a user began this maintenance, directly or through a restart. */
         public boolean belongsTo(String user) {
-            return who.equals(user) || who.equals(user + BY_RESTART);
+            return who.equals(user)
+                    || who.equals(user + Maintenance.BY_RESTART)
+                    || who.equals(user + Maintenance.EXCLUSIVE);
+        }
+
+        public boolean isOfRestart() {
+            return who.endsWith(Maintenance.BY_RESTART);
+        }
+
+        /** Returns whether a restart that may be running, or the owner's wish, keeps others out. */
+        public boolean isHeld(PdClient client) {
+            return isOfRestart()
+                    ? !RestartLease.hasExpired(client, who)
+                    : Maintenance.isExclusive(who);
         }
 
         /** Returns the error for a command of another user. */
@@ -87,7 +98,7 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
      * @param allowTiflashOutage whether regions may lose their last TiFlash replica
      * @return warnings for the user
      * @throws CtlException with {@link ExitCode#REFUSED} if the server finds the stop unsafe, or a
-     *     store is in another owner's maintenance
+     *     store is in a maintenance that {@code who} may not renew
      */
     List<String> begin(
             List<Long> stores, Duration duration, String who, boolean allowTiflashOutage);

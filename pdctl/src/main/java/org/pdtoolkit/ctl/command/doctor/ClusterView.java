@@ -1,7 +1,6 @@
 package org.pdtoolkit.ctl.command.doctor;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,13 +117,7 @@ final class ClusterView {
 
     /** Avoids the timeouts of members that are known not to respond. */
     private static Connection preferReachable(Connection connection, MemberStates states) {
-        List<Endpoint> endpoints =
-                states.reachable().stream()
-                        .sorted(
-                                Comparator.comparing(
-                                        member -> member.role() != MemberStates.Role.LEADER))
-                        .flatMap(member -> member.endpoints().stream())
-                        .toList();
+        List<Endpoint> endpoints = states.endpoints();
         return endpoints.isEmpty() ? connection : connection.withEndpoints(endpoints);
     }
 

@@ -98,11 +98,14 @@ final class EvictionChecks {
 
     private void inMaintenance(StoreMaintenance.Entry entry) {
         String id = Long.toUnsignedString(entry.store());
+        boolean held = entry.isHeld(cluster.client());
         report.warning(
                 CHECK,
                 "store " + id + " is in maintenance: " + entry.describe(cluster.client().now()),
-                "when the work on that store is done, end the maintenance",
-                commands.pdctl("store maintenance end", id));
+                held
+                        ? "its owner ends the maintenance; only if the owner cannot, force the end"
+                        : "when the work on that store is done, end the maintenance",
+                commands.pdctl("store maintenance end" + (held ? " --force" : ""), id));
     }
 
     private void pinned(String scheduler, String effect, Set<Long> reported) {

@@ -2,21 +2,19 @@ package org.pdtoolkit.ctl.command.doctor;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
-import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.TransportFailure;
+import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.HistoryGroup;
-import org.pdtoolkit.ctl.model.MemberHealth;
+import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
-import org.pdtoolkit.ctl.model.MemberStates.Role;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.text.Words;
@@ -35,14 +33,14 @@ final class MembershipChecks {
     private final Commands commands;
     private final CheckReport report;
 
-    /** The ids of the members that another member can ping; filled only if it is needed. */
-    private final Set<String> seenByOthers = new HashSet<>();
+    private final ClusterHealth health;
 
     MembershipChecks(ClusterView cluster, Commands commands, CheckReport report) {
         this.cluster = cluster;
         this.commands = commands;
         this.report = report;
         states = cluster.states();
+        health = ClusterHealth.of(cluster.connection(), states);
     }
 
     void run() {
@@ -50,6 +48,7 @@ final class MembershipChecks {
         report.attempt(PORTS, this::ports);
         report.attempt(QUORUM, this::quorum);
         report.attempt(MEMBERS, this::roles);
+        report.attempt(MEMBERS, this::replication);
         if (cluster.hasLeader()) {
             report.attempt("priorities", this::priorities);
             report.attempt("versions", this::versions);
@@ -96,13 +95,11 @@ final class MembershipChecks {
                 states.members().stream()
                         .filter(member -> !member.reachable() && !member.name().isEmpty())
                         .toList();
-        if (!silent.isEmpty()) {
-            askOthers();
-        }
+
         for (Member member : silent) {
             CtlException failure = member.failure();
             String finding = "no response from " + member.name() + ": " + failure.getMessage();
-            if (seenByOthers.contains(member.id())) {
+            if (isUp(member)) {
                 report.failed(
                         PORTS,
                         finding,
@@ -136,32 +133,26 @@ final class MembershipChecks {
                 "all " + states.reachable().size() + " members respond at their client URLs");
     }
 
-    /** Asks a member which members it reaches, to tell a dead member from a blocked route. */
-    private void askOthers() {
-        try {
-            MemberHealth.readLocal(cluster.client()).stream()
-                    .filter(MemberHealth::healthy)
-                    .forEach(member -> seenByOthers.add(member.id()));
-        } catch (CtlException e) {
-            // Without a second opinion, the members that pdctl cannot reach count as down.
-            Cancellation.check();
-        }
+    private MemberAssessment assessment(Member member) {
+        return health.find(member.id()).orElseThrow();
     }
 
     private boolean isUp(Member member) {
-        return member.reachable() || seenByOthers.contains(member.id());
+        return assessment(member).responds();
     }
 
     private void quorum() {
         List<Member> voters = states.voters();
         List<Member> down = voters.stream().filter(member -> !isUp(member)).toList();
         // A leader that has just lost its quorum still responds to requests.
-        if (!cluster.hasLeader() || !(states.hasQuorum() || states.majorityReachable())) {
+        if (!cluster.hasLeader() || !(states.hasQuorum() || health.hasQuorum())) {
             noLeader(voters.size(), down);
             return;
         }
         List<Member> cutOff =
-                voters.stream().filter(member -> member.role() == Role.LEADERLESS).toList();
+                voters.stream()
+                        .filter(member -> isUp(member) && !assessment(member).healthy())
+                        .toList();
         int healthy = voters.size() - down.size() - cutOff.size();
         String counted = healthy + " of " + voters.size() + " members are healthy";
         if (healthy == voters.size()) {
@@ -251,10 +242,24 @@ final class MembershipChecks {
         }
     }
 
+    /** Reports the problems of running members that {@link #quorum} does not count. */
+    private void replication() {
+        for (MemberAssessment member : health.members()) {
+            if (member.healthy() && member.isBehind()) {
+                report.warning(
+                        MEMBERS,
+                        member.label() + " is " + member.problem(),
+                        "unless it has just started, check its disk and its network");
+            } else if (member.learner() && member.responds() && !member.healthy()) {
+                report.warning(MEMBERS, member.label() + ": " + member.problem(), CHECK_PEER_URLS);
+            }
+        }
+    }
+
     private void priorities() {
         Members members = cluster.members();
         states.voters().stream()
-                .filter(Member::reachable)
+                .filter(member -> assessment(member).healthy())
                 .filter(
                         member ->
                                 members.priorityOf(member.name())

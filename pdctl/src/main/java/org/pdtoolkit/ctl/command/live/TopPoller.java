@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.live;
 
+import java.time.Duration;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
@@ -17,10 +19,12 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.command.live.TopSample.Alert;
 import org.pdtoolkit.ctl.command.live.TopSample.MemberRow;
+import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.ctl.model.ClusterState;
 import org.pdtoolkit.ctl.model.Explanation;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
+import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.RegionQuorum;
@@ -40,6 +44,9 @@ final class TopPoller {
     private static final long FIRST_COUNT_MILLIS = 250;
     private static final int DRAINS_MAX = 3;
 
+    /** Asking every member costs more than the rest of a poll, above all on pd-server. */
+    private static final Duration ASSESSMENT_INTERVAL = Duration.ofSeconds(5);
+
     private final Connection connection;
 
     /** Does not wait for a leader, so that the screen shows when there is none. */
@@ -48,6 +55,9 @@ final class TopPoller {
     private final TsoMeter meter;
     private final TopTolerance tolerance;
     private List<MemberRow> known = List.of();
+    private Optional<ClusterHealth> health = Optional.empty();
+    private ClusterState assessed;
+    private long assessedAt;
 
     TopPoller(Connection connection) {
         this.connection = connection;
@@ -63,6 +73,7 @@ final class TopPoller {
             state = ClusterState.read(client);
         } catch (CtlException e) {
             Cancellation.check();
+            assessed = null;
             return withoutLeader(e);
         }
         if (known.isEmpty()) {
@@ -70,8 +81,14 @@ final class TopPoller {
             client.pause(FIRST_COUNT_MILLIS);
         }
         double rate = rate(state);
+        assess(state);
         known = members(state);
         List<Alert> alerts = new ArrayList<>();
+        for (MemberAssessment member : health.map(ClusterHealth::members).orElse(List.of())) {
+            if (member.responds() && !member.problem().isEmpty()) {
+                alerts.add(new Alert(false, member.label() + ": " + member.problem()));
+            }
+        }
         Set<String> evicted = new HashSet<>();
         try {
             if (!state.stores().isEmpty()) {
@@ -90,10 +107,25 @@ final class TopPoller {
         return LocalTime.now().truncatedTo(ChronoUnit.SECONDS);
     }
 
-    private static List<MemberRow> members(ClusterState state) {
+    /** Assesses the members if that is due, or if the poll shows a change among them. */
+    private void assess(ClusterState state) {
+        if (assessed == null
+                || !assessed.members().equals(state.members())
+                || !assessed.unhealthy().equals(state.unhealthy())
+                || System.nanoTime() - assessedAt > ASSESSMENT_INTERVAL.toNanos()) {
+            health = ClusterHealth.readIfReported(connection);
+            assessed = state;
+            assessedAt = System.nanoTime();
+        }
+    }
+
+    private List<MemberRow> members(ClusterState state) {
         List<MemberRow> rows = new ArrayList<>();
         for (Members.Member member : state.members().members()) {
-            boolean healthy = !state.unhealthy().contains(member.name());
+            boolean healthy =
+                    health.flatMap(all -> all.find(member.id()))
+                            .map(MemberAssessment::healthy)
+                            .orElse(!state.unhealthy().contains(member.name()));
             boolean leads =
                     !member.name().isEmpty() && member.name().equals(state.members().leader());
             rows.add(
@@ -157,7 +189,8 @@ final class TopPoller {
         List<MemberRow> rows;
         try {
             MemberStates states = MemberStates.read(connection.withEndpoints(allEndpoints()));
-            rows = states.members().stream().map(TopPoller::row).toList();
+            ClusterHealth now = ClusterHealth.of(connection, states);
+            rows = states.members().stream().map(m -> row(m, now)).toList();
             if (!states.majorityReachable()) {
                 long alive =
                         states.voters().stream().filter(MemberStates.Member::reachable).count();
@@ -197,12 +230,12 @@ final class TopPoller {
         return List.copyOf(all);
     }
 
-    private static MemberRow row(MemberStates.Member member) {
+    private static MemberRow row(MemberStates.Member member, ClusterHealth health) {
         String state =
-                switch (member.role()) {
-                    case UNREACHABLE -> "NO REPLY";
-                    case LEADERLESS -> "NO LEADER";
-                    default -> TopSample.RESPONDS;
+                switch (health.find(member.id()).orElseThrow().state()) {
+                    case SILENT -> "NO REPLY";
+                    case CUT_OFF -> "NO LEADER";
+                    case IN_CONTACT, PINGED, UNCONFIRMED -> TopSample.RESPONDS;
                 };
         String role =
                 switch (member.role()) {

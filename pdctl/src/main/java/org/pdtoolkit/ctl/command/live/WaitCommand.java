@@ -12,7 +12,8 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.ctl.model.MemberHealth;
+import org.pdtoolkit.ctl.model.ClusterHealth;
+import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.PeerView;
 
@@ -92,7 +93,7 @@ public final class WaitCommand {
                 return peer.describeJoin();
             }
         }
-        for (MemberHealth member : MemberHealth.read(client)) {
+        for (MemberAssessment member : ClusterHealth.read(client).members()) {
             if (!member.healthy()) {
                 return member.name().isEmpty()
                         ? "a member was added but has not started; start it, or remove it:"

@@ -1,21 +1,35 @@
 package org.pdtoolkit.ctl.command.member;
 
+import java.math.BigInteger;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.cli.TabularResponse;
+import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.Response;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.ClusterHealth;
+import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.MemberHealth;
 import org.pdtoolkit.ctl.render.Table;
 
 /** {@code health}: shows which members are healthy and whether they form a majority. */
 public final class HealthCommand {
     private static final String STRICT = "--strict";
+    private static final Duration ELECTION_WAIT = Duration.ofSeconds(10);
+    private static final long POLL_MILLIS = 300;
 
     private HealthCommand() {}
 
@@ -23,51 +37,111 @@ public final class HealthCommand {
         return CommandNode.command("health", "Shows which members are healthy.", HealthCommand::run)
                 .flag(STRICT, "exit with 9 if some members are unhealthy but a majority is up")
                 .about(
-                        "A member is healthy if it responds to the member that pdctl"
-                                + " connects to. Exits with 6 if the healthy members are not a"
-                                + " majority, because the cluster then cannot allocate timestamps.")
+                        "Asks each member whether it reaches the leader, and how many log entries"
+                                + " it is behind. A member that pdctl cannot reach is healthy if"
+                                + " it responds to a member that has a leader.",
+                        "Exits with 6 if the healthy voters are not a majority, because the"
+                                + " cluster then cannot allocate timestamps. Waits up to 10s for"
+                                + " an election first.")
                 .example("pdctl health", "pdctl health --strict || echo unhealthy");
     }
 
     private static void run(Invocation call) {
-        Response answer = call.client().get("get the member health", MemberHealth.PATH);
-        call.show(new TabularResponse(answer.body().strip() + "\n", HealthCommand::columns));
-        // Avoid loading the JSON parser in the common case that all members are healthy.
-        if (answer.body().contains("false")) {
-            failIfUnhealthy(Json.parse(answer.body()), call.flag(STRICT));
-        }
+        Optional<ClusterHealth> reported = assess(call.client());
+        String body =
+                reported.isPresent() ? body(call.client(), reported.get()) : pings(call.client());
+        Supplier<ClusterHealth> health =
+                () ->
+                        reported.orElseGet(
+                                () -> ClusterHealth.ofPings(MemberHealth.list(Json.parse(body))));
+        call.show(new TabularResponse(body.strip() + "\n", tree -> table(health.get())));
+        failIfUnhealthy(health.get(), call.flag(STRICT));
     }
 
-    private static void failIfUnhealthy(Object tree, boolean strict) {
-        List<MemberHealth> members = MemberHealth.list(tree);
-        List<String> ill =
-                members.stream().filter(one -> !one.healthy()).map(MemberHealth::name).toList();
-        boolean majority = 2 * ill.size() < members.size();
-        if (ill.isEmpty() || majority && !strict) {
+    /** Assesses the members again if they may be in the middle of a leader change. */
+    private static Optional<ClusterHealth> assess(PdClient client) {
+        Connection connection = client.connection();
+        Optional<ClusterHealth> first = ClusterHealth.readIfReported(connection);
+        if (first.isEmpty()
+                || connection.isOffline()
+                || !first.get().majorityResponds()
+                || first.get().unhealthy().stream().noneMatch(MemberAssessment::responds)) {
+            return first;
+        }
+        client.pause(POLL_MILLIS);
+        return Poller.until(
+                client,
+                Collections.min(List.of(ELECTION_WAIT, connection.timeout())),
+                POLL_MILLIS,
+                () -> ClusterHealth.readIfReported(connection),
+                health -> health.isEmpty() || health.get().hasQuorum());
+    }
+
+    private static String pings(PdClient client) {
+        return client.get("get the member health", MemberHealth.PATH).body();
+    }
+
+    /** Returns PD's own response if it agrees with the assessment, or else one of the same form. */
+    private static String body(PdClient client, ClusterHealth health) {
+        List<MemberHealth> entries =
+                health.members().stream()
+                        .sorted(Comparator.comparing(member -> new BigInteger(member.id())))
+                        .map(m -> new MemberHealth(m.name(), m.id(), m.clientUrls(), m.healthy()))
+                        .toList();
+        if (health.hasQuorum()) {
+            // On pd-server, this request also fails if Raft has a leader but PD has none.
+            String body = pings(client.preferring(health.endpoints()));
+            if (Set.copyOf(MemberHealth.list(Json.parse(body))).equals(Set.copyOf(entries))) {
+                return body;
+            }
+        }
+        return Json.pretty(entries.stream().map(MemberHealth::json).toList());
+    }
+
+    private static void failIfUnhealthy(ClusterHealth health, boolean strict) {
+        List<String> ill = health.unhealthy().stream().map(MemberAssessment::label).toList();
+        if (ill.isEmpty() || (health.hasQuorum() && !strict)) {
             return;
         }
-        String text = ill.size() + " of " + members.size() + " members are not healthy: ";
+        String text =
+                "%s of %s members are not healthy: %s"
+                        .formatted(ill.size(), health.members().size(), String.join(", ", ill));
+        if (health.hasQuorum()) {
+            throw new CtlException(
+                    ExitCode.PARTIAL, text, "'pdctl doctor' shows why, and what to do");
+        }
+        String silent =
+                health.members().stream()
+                        .filter(member -> !member.responds())
+                        .map(MemberAssessment::label)
+                        .collect(Collectors.joining(", "));
         throw new CtlException(
-                majority ? ExitCode.PARTIAL : ExitCode.NO_LEADER,
-                text
-                        + String.join(", ", ill)
-                        + (majority ? "" : "; the healthy members are not a majority"),
-                majority
-                        ? "'pdctl doctor' shows why, and what to do"
-                        : "start these members; if they are lost for good, run 'pdctl recover'");
+                ExitCode.NO_LEADER,
+                text + "; the healthy members are not a majority",
+                health.majorityResponds()
+                        ? "a majority is running: check that the members can reach each other's"
+                                + " peer URLs, and run 'pdctl doctor'"
+                        : "start " + silent + "; if they are lost for good, run 'pdctl recover'");
     }
 
-    private static Table columns(Object tree) {
+    private static Table table(ClusterHealth health) {
+        List<String> header = new ArrayList<>(List.of("NAME", "HEALTH", "CLIENT URLS"));
+        boolean detailed = !health.endpoints().isEmpty();
+        if (detailed) {
+            header.addAll(List.of("RESPONDS", "REACHES LEADER", "BEHIND"));
+        }
         List<List<String>> rows = new ArrayList<>();
-        List<MemberHealth> members = new ArrayList<>(MemberHealth.list(tree));
-        members.sort(Comparator.comparing(MemberHealth::name));
-        for (MemberHealth member : members) {
-            rows.add(
+        for (MemberAssessment member : health.members()) {
+            List<String> row =
                     List.of(
                             member.name(),
                             member.healthy() ? "healthy" : "UNHEALTHY",
-                            MemberView.urls(member.clientUrls())));
+                            MemberView.urls(member.clientUrls()),
+                            member.responds() ? "yes" : "no",
+                            member.reachesLeader().map(yes -> yes ? "yes" : "no").orElse("unknown"),
+                            Objects.toString(member.lag(), "-"));
+            rows.add(row.subList(0, header.size()));
         }
-        return new Table(List.of("NAME", "HEALTH", "CLIENT URLS"), rows);
+        return new Table(header, rows);
     }
 }

@@ -67,21 +67,24 @@ final class LeaderTransfer {
         if (call.isDryRun()) {
             MemberConditions.read(client).checkTransfer(requireMember(call, name));
         }
+        long start = System.nanoTime();
         client.post(
                 "transfer the leadership to " + name,
                 "/pd/api/v1/leader/transfer/" + ApiCommands.segment(name),
                 null);
-        if (wait > 0) {
-            awaitLeader(client, "the transfer to " + name, name, "", wait);
-            warnOfPriority(call, before, name);
+        if (wait == 0) {
+            call.success(Map.of());
+            return;
         }
-        call.success(wait > 0 ? Map.of("leader", name) : Map.of());
+        awaitLeader(client.withoutWaiting(), "the transfer to " + name, name, "", wait);
+        report(call, before, name, start, Map.of("leader", name));
     }
 
     private static void resign(Invocation call) {
         long wait = waitNanos(call);
         PdClient client = call.client();
         Members before = Members.read(client);
+        long start = System.nanoTime();
         client.post("make the leader resign", "/pd/api/v1/leader/resign", null);
         if (before.members().size() == 1) {
             call.note(before.leader() + " is the only member, so it remains the leader");
@@ -92,12 +95,32 @@ final class LeaderTransfer {
             call.success(Map.of());
             return;
         }
-        String leader = awaitLeader(client, "the resignation", "", before.leader(), wait);
-        warnOfPriority(call, before, leader);
+        String leader =
+                awaitLeader(client.withoutWaiting(), "the resignation", "", before.leader(), wait);
+
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("leader", leader);
         details.put("previous_leader", before.leader());
-        call.success(details);
+        report(call, before, leader, start, details);
+    }
+
+    private static void report(
+            Invocation call,
+            Members before,
+            String leader,
+            long startNanos,
+            Map<String, ?> details) {
+        long millis = Math.max(1, Duration.ofNanos(System.nanoTime() - startNanos).toMillis());
+        String took = GoDuration.formatNanos(Duration.ofMillis(millis).toNanos());
+        String from = before.leader().isEmpty() ? "" : " from " + before.leader();
+        call.success(
+                details, () -> leader + " leads now; the transfer" + from + " took " + took + ".");
+        if (!call.isForPeople()) {
+            warnOfPriority(call, before, leader);
+        } else if (before.members().stream()
+                .anyMatch(other -> other.leaderPriority() > before.priorityOf(leader))) {
+            call.note(LeaderForecast.read(call.client()));
+        }
     }
 
     /** Returns how long to wait for the new leader, or 0 for {@code --no-wait}. */

@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
 import org.pdtoolkit.ctl.model.PeerView;
 import org.pdtoolkit.ctl.model.ServerProgram;
@@ -74,7 +75,7 @@ final class MemberAddition {
         before.members().forEach(member -> requireNoConflict(member, name, urls));
         String what = "add " + name + (learner ? " as a learner" : " as a voter");
         if (call.isDryRun()) {
-            before.checkAddition(Membership.unhealthyIds(call.client()));
+            before.checkAddition(ClusterHealth.read(call.client()).unhealthyIds());
             if (learner && before.find(Listed::learner).isPresent()) {
                 call.note("the cluster already has a learner; by default PD refuses a second one");
             }
@@ -152,7 +153,7 @@ final class MemberAddition {
                 }
             }
             if (first) {
-                before.checkAddition(Membership.unhealthyIds(client));
+                before.checkAddition(ClusterHealth.read(client).unhealthyIds());
                 call.note("waiting until the members have been connected for 5 s");
             }
             client.pause(500);

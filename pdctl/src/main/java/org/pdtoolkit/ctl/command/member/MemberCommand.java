@@ -48,7 +48,8 @@ public final class MemberCommand {
                 .dashedArguments()
                 .about(
                         "PD transfers the leadership to a member with a higher priority"
-                                + " within about a minute. Equal priorities cause no transfer.")
+                                + " within about a minute. Equal priorities cause no transfer."
+                                + " On a terminal, the command says who will lead, and by when.")
                 .example("pdctl member leader_priority pd1 10");
     }
 
@@ -80,7 +81,9 @@ public final class MemberCommand {
                     "PD truncates the priority to an integer; it is now "
                             + priority.toBigInteger());
         }
-        call.success(Map.of("name", name, "leader_priority", priority.toBigInteger()));
+        call.success(
+                Map.of("name", name, "leader_priority", priority.toBigInteger()),
+                () -> LeaderForecast.read(call.client()));
     }
 
     private static BigDecimal number(String text) {

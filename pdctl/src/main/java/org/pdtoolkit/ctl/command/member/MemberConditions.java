@@ -1,31 +1,35 @@
 package org.pdtoolkit.ctl.command.member;
 
-import java.util.Set;
+import java.util.Optional;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.ClusterHealth;
+import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.Members;
 
 /**
  * What PD's member list leaves out: which members are learners, and which are unhealthy. Either
  * part is {@code null} if it could not be read, as when etcd authentication rejects the request.
- *
- * @param unhealthy the ids of the members that do not respond
  */
-record MemberConditions(Membership membership, Set<String> unhealthy) {
+record MemberConditions(Membership membership, ClusterHealth health) {
     static MemberConditions read(PdClient client) {
         return new MemberConditions(
                 Cancellation.orElse(() -> Membership.read(client, false), null),
-                Cancellation.orElse(() -> Membership.unhealthyIds(client), null));
+                Cancellation.orElse(() -> ClusterHealth.read(client), null));
     }
 
     boolean isComplete() {
-        return membership != null && unhealthy != null;
+        return membership != null && health != null;
+    }
+
+    Optional<MemberAssessment> assessment(String id) {
+        return health == null ? Optional.empty() : health.find(id);
     }
 
     boolean isUnhealthy(String id) {
-        return unhealthy != null && unhealthy.contains(id);
+        return assessment(id).filter(member -> !member.healthy()).isPresent();
     }
 
     boolean isLearner(String id) {

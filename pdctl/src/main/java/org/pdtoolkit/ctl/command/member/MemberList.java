@@ -47,7 +47,7 @@ record MemberList(PdClient client, MemberView view) implements TableView {
                     "is_leader", !member.name().isEmpty() && member.name().equals(list.leader()));
             record.put(
                     "is_learner", known.membership() == null ? null : known.isLearner(member.id()));
-            record.put("health", known.unhealthy() == null ? null : !unhealthy);
+            record.put("health", known.health() == null ? null : !unhealthy);
             record.put("client_urls", member.clientUrls());
             record.put("binary_version", member.version());
             record.put(

@@ -14,6 +14,7 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
@@ -28,9 +29,6 @@ import org.pdtoolkit.ctl.render.TableView;
 final class MemberOkToStop implements TableView {
     private static final String EXAMPLE = "pdctl member ok-to-stop pd1";
     private static final String HEALTHY = "healthy";
-
-    /** A follower that is further behind the leader cannot acknowledge new entries at once. */
-    private static final long LAG_ENTRIES_MAX = 1_000;
 
     /** Members redial a restarted peer several times a second. */
     private static final Duration REDIAL = Duration.ofSeconds(3);
@@ -133,8 +131,8 @@ final class MemberOkToStop implements TableView {
         if (status.term() != leader.term()) {
             return "in another term";
         }
-        long lag = leader.commitIndex() - status.commitIndex();
-        return lag > LAG_ENTRIES_MAX ? lag + " entries behind" : HEALTHY;
+        long lag = states.lagOf(status);
+        return lag > MemberAssessment.LAG_ENTRIES_MAX ? lag + " entries behind" : HEALTHY;
     }
 
     private int quorum() {

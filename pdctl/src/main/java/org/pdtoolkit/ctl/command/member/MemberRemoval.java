@@ -130,7 +130,7 @@ final class MemberRemoval {
         }
         MemberConditions known = MemberConditions.read(call.client());
         if (known.isComplete()) {
-            known.membership().checkRemoval(member.id(), known.unhealthy());
+            known.membership().checkRemoval(member.id(), known.health().unhealthyIds());
         } else {
             call.note(
                     "the quorum was not checked, because the members' health or roles"

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
@@ -47,10 +48,19 @@ record MemberView(String body, Supplier<MemberConditions> conditions) implements
                             Long.toString(member.leaderPriority()),
                             hex(member.id()),
                             urls(member.clientUrls()),
-                            member.version()));
+                            member.version(),
+                            known.assessment(member.id())
+                                    .map(MemberAssessment::problem)
+                                    .orElse("")));
         }
-        return new Table(
-                List.of("NAME", "ROLE", "PRIO", "ID (HEX)", "CLIENT URLS", "VERSION"), rows);
+        List<String> header =
+                List.of("NAME", "ROLE", "PRIO", "ID (HEX)", "CLIENT URLS", "VERSION", "PROBLEM");
+        int last = header.size() - 1;
+        return rows.stream().allMatch(row -> row.get(last).isEmpty())
+                ? new Table(
+                        header.subList(0, last),
+                        rows.stream().map(row -> row.subList(0, last)).toList())
+                : new Table(header, rows);
     }
 
     private static String role(Members list, Members.Member member, MemberConditions known) {

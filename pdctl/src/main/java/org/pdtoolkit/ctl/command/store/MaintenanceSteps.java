@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,8 +64,8 @@ final class MaintenanceSteps {
     private final Duration limit;
     private final Set<String> warned = new HashSet<>();
 
-    /** The stores whose maintenance this command has begun, or tried to, and not ended. */
-    private final Set<Long> own = new LinkedHashSet<>();
+    /** The owner of each maintenance that this command has begun, or tried to, and not ended. */
+    private final Map<Long, String> own = new LinkedHashMap<>();
 
     /** Decides which maintenance is this command's to renew or end. */
     private final Predicate<Entry> owned;
@@ -185,16 +186,32 @@ final class MaintenanceSteps {
     }
 
     private String record(List<Long> stores, Duration duration, String who) {
-        Set<Long> existing = requireOwned(maintenance.list(), stores).keySet();
-        stores.stream().filter(id -> !existing.contains(id)).forEach(own::add);
+        Map<Long, Entry> existing = new HashMap<>(requireOwned(maintenance.list(), stores));
+        for (long id : stores) {
+            Entry entry = existing.get(id);
+            if (entry != null && entry.isOfRestart() && !entry.who().equals(who)) {
+                // Replace the record of a killed restart, which --resume would otherwise end.
+                maintenance.end(List.of(id), Set.of(entry.who()));
+                existing.remove(id);
+            }
+        }
+        stores.stream().filter(id -> !existing.containsKey(id)).forEach(id -> own.put(id, who));
         Cancellation.check();
         boolean tiflash = call.flag(StoreSelection.ALLOW_TIFLASH);
         try {
             // An aborted request could take effect after the cleanup.
-            ShutdownGuard.uninterruptibly(() -> maintenance.begin(stores, duration, who, tiflash))
-                    .stream()
-                    .filter(warned::add)
-                    .forEach(warning -> call.session().console().note("warning: " + warning));
+            for (Map.Entry<String, List<Long>> group : byOwner(stores, existing, who).entrySet()) {
+                ShutdownGuard.uninterruptibly(
+                                () ->
+                                        maintenance.begin(
+                                                group.getValue(),
+                                                duration,
+                                                group.getKey(),
+                                                tiflash))
+                        .stream()
+                        .filter(warned::add)
+                        .forEach(warning -> call.session().console().note("warning: " + warning));
+            }
             return "";
         } catch (CtlException e) {
             if (e.exit() != ExitCode.REFUSED) {
@@ -205,7 +222,18 @@ final class MaintenanceSteps {
         }
     }
 
-    /** Returns the stores in maintenance, and throws if one of the given stores is another's. */
+    /** Groups stores by the owner to send. pd-node 0.5.0 renews only in the first owner's name. */
+    static Map<String, List<Long>> byOwner(
+            List<Long> stores, Map<Long, Entry> existing, String who) {
+        return stores.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                id -> existing.containsKey(id) ? existing.get(id).who() : who,
+                                LinkedHashMap::new,
+                                Collectors.toList()));
+    }
+
+    /** Returns the stores in maintenance, and throws if this command may not use one of these. */
     Map<Long, Entry> requireOwned(List<Long> stores) {
         return requireOwned(read(maintenance::list), stores);
     }
@@ -214,7 +242,8 @@ final class MaintenanceSteps {
         for (long id : stores) {
             Entry entry = entries.get(id);
             if (entry != null && !owned.test(entry)) {
-                String end = entry.belongsTo(who(call)) ? "end" : "end --force";
+                String end =
+                        entry.belongsTo(who(call)) || !entry.isHeld(client) ? "end" : "end --force";
                 throw entry.refusal(
                         "leave the store out, or wait until that maintenance ends; if it is"
                                 + " no longer needed: "
@@ -226,8 +255,9 @@ final class MaintenanceSteps {
 
     /** Makes {@link #abandon} end the maintenance that a killed pdctl has left on these stores. */
     void adopt(List<Long> stores) {
-        Set<Long> existing = read(maintenance::list).keySet();
-        stores.stream().filter(existing::contains).forEach(own::add);
+        read(maintenance::list).values().stream()
+                .filter(owned.and(entry -> stores.contains(entry.store())))
+                .forEach(entry -> own.put(entry.store(), entry.who()));
     }
 
     /** Waits until the stores run and have caught up. See {@link StoreReturn}. */
@@ -236,17 +266,22 @@ final class MaintenanceSteps {
     }
 
     void end(List<Long> stores) {
-        end(stores, limit);
+        end(stores, limit, owned);
     }
 
-    private void end(List<Long> stores, Duration longest) {
+    void end(List<Long> stores, Predicate<Entry> endable) {
+        end(stores, limit, endable);
+    }
+
+    private void end(List<Long> stores, Duration longest, Predicate<Entry> endable) {
         await(
                 longest,
                 () -> {
                     // Filter here too, because pd-node 0.4.0 ignores the owners.
                     List<Entry> mine =
                             maintenance.list().values().stream()
-                                    .filter(owned.and(entry -> stores.contains(entry.store())))
+                                    .filter(entry -> stores.contains(entry.store()))
+                                    .filter(endable)
                                     .toList();
                     if (!mine.isEmpty()) {
                         maintenance.end(
@@ -270,14 +305,17 @@ final class MaintenanceSteps {
 
     /** Ends this command's own maintenance after a failure, and says whether that worked. */
     void abandon() {
-        List<Long> stores = List.copyOf(own);
+        List<Long> stores = List.copyOf(own.keySet());
         if (stores.isEmpty()) {
             return;
         }
         try {
             ShutdownGuard.uninterruptibly(
                     () -> {
-                        end(stores, CLEANUP_LIMIT);
+                        end(
+                                stores,
+                                CLEANUP_LIMIT,
+                                entry -> entry.who().equals(own.get(entry.store())));
                         return null;
                     });
             progress.accept(OutageVerdict.storeNames(stores) + ": ended the maintenance");

@@ -12,11 +12,13 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.RestartLease;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
+import org.pdtoolkit.schedule.store.Maintenance;
 
 /** Restarts groups of stores one after the other, each inside a maintenance. */
 final class RollingRestart {
@@ -44,7 +46,7 @@ final class RollingRestart {
     }
 
     static String owner(Invocation call) {
-        return MaintenanceSteps.who(call) + StoreMaintenance.BY_RESTART;
+        return MaintenanceSteps.who(call) + Maintenance.BY_RESTART;
     }
 
     private void progress(String text) {
@@ -76,6 +78,15 @@ final class RollingRestart {
     }
 
     void run(List<List<StoreStatus>> groups) {
+        RestartLease lease = RestartLease.hold(steps.client().connection(), who);
+        try {
+            restartAll(groups);
+        } finally {
+            lease.release();
+        }
+    }
+
+    private void restartAll(List<List<StoreStatus>> groups) {
         steps.adopt(ids(groups.stream().flatMap(List::stream).toList()));
         long start = System.nanoTime();
         for (int step = 1; step <= groups.size(); step++) {

@@ -23,12 +23,14 @@ import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Durations;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
+import org.pdtoolkit.schedule.store.Maintenance;
 
 /** {@code store maintenance}: prepares stores for a stop, and returns them to service. */
 final class StoreMaintenanceCommand {
     private static final String FOR = "--for";
     private static final String NOW = "--now";
     private static final String FORCE = "--force";
+    private static final String EXCLUSIVE = "--exclusive";
     private static final String BEGIN = "pdctl store maintenance begin 3 --for 30m";
     private static final String END = "pdctl store maintenance end 3";
     private static final String WAIT = "maximum time for each wait, default 10m";
@@ -58,6 +60,9 @@ final class StoreMaintenanceCommand {
                         "TIME",
                         "time after which pd-node ends the maintenance, default 30m",
                         List.of("30m", "2h"))
+                .flag(
+                        EXCLUSIVE,
+                        "let no other user renew the maintenance, or end it without --force")
                 .about(
                         "Checks that every region keeps a quorum, also without the other stores in"
                                 + " maintenance, and moves the leaders away. Exits with 0 when the"
@@ -74,7 +79,7 @@ final class StoreMaintenanceCommand {
                 CommandNode.command(
                         "end", "Returns stores to service.", StoreMaintenanceCommand::end);
         return Poller.withLimit(StoreSelection.addTo(node), WAIT)
-                .flag(FORCE, "also end a maintenance that another user has begun")
+                .flag(FORCE, "also end another user's exclusive maintenance, or that of a restart")
                 .flag(NOW, "do not wait, for example for a store that will not come back")
                 .about(
                         "Waits until the stores send heartbeats and have caught up, then lets the"
@@ -138,13 +143,14 @@ final class StoreMaintenanceCommand {
         List<Long> ids = StoreSelection.read(call, BEGIN);
         Map<Long, StoreStatus> stores = StoreStatus.readAll(call.client());
         ids.forEach(id -> StoreStatus.require(stores, id));
-        String who = MaintenanceSteps.who(call);
+        String who =
+                MaintenanceSteps.who(call) + (call.flag(EXCLUSIVE) ? Maintenance.EXCLUSIVE : "");
         MaintenanceSteps steps =
-                new MaintenanceSteps(call, limit, entry -> entry.who().equals(who));
+                new MaintenanceSteps(call, limit, entry -> mayRenew(call, entry, who));
         steps.noteLimits();
         Map<Long, Entry> before = steps.requireOwned(ids);
         if (call.isDryRun()) {
-            previewBegin(call, steps, ids, duration);
+            previewBegin(call, steps, ids, duration, MaintenanceSteps.byOwner(ids, before, who));
             return;
         }
 
@@ -172,8 +178,19 @@ final class StoreMaintenanceCommand {
         call.success(Map.of("store_ids", ids.stream().map(StoreStatus::json).toList()));
     }
 
+    private static boolean mayRenew(Invocation call, Entry entry, String who) {
+        return entry.isOfRestart()
+                ? !entry.isHeld(call.client())
+                : Maintenance.mayRenew(who, entry.who())
+                        || entry.who().equals(who + Maintenance.EXCLUSIVE);
+    }
+
     private static void previewBegin(
-            Invocation call, MaintenanceSteps steps, List<Long> ids, Duration duration) {
+            Invocation call,
+            MaintenanceSteps steps,
+            List<Long> ids,
+            Duration duration,
+            Map<String, List<Long>> byOwner) {
         OutageVerdict verdict = steps.check(ids, true);
         if (!verdict.safe()) {
             throw OkToStopCommand.refusal(verdict);
@@ -187,12 +204,9 @@ final class StoreMaintenanceCommand {
                     "etcdserverpb.KV/Txn",
                     null);
         }
-        StoreMaintenance.of(call.client())
-                .begin(
-                        ids,
-                        duration,
-                        MaintenanceSteps.who(call),
-                        call.flag(StoreSelection.ALLOW_TIFLASH));
+        StoreMaintenance preview = StoreMaintenance.of(call.client());
+        boolean tiflash = call.flag(StoreSelection.ALLOW_TIFLASH);
+        byOwner.forEach((owner, stores) -> preview.begin(stores, duration, owner, tiflash));
     }
 
     private static void end(Invocation call) {
@@ -202,11 +216,22 @@ final class StoreMaintenanceCommand {
         String who = MaintenanceSteps.who(call);
         MaintenanceSteps steps =
                 new MaintenanceSteps(
-                        call, limit, entry -> call.flag(FORCE) || entry.belongsTo(who));
+                        call,
+                        limit,
+                        entry ->
+                                call.flag(FORCE)
+                                        || entry.belongsTo(who)
+                                        || !entry.isHeld(call.client()));
         Map<Long, Entry> entries = steps.requireOwned(ids);
         for (long id : ids) {
             if (!entries.containsKey(id)) {
                 call.note(StoreStatus.require(stores, id).name() + " is not in maintenance");
+            } else if (!entries.get(id).belongsTo(who)) {
+                call.note(
+                        "store "
+                                + Long.toUnsignedString(id)
+                                + " is in another user's maintenance: "
+                                + entries.get(id).describe(call.client().now()));
             }
         }
         if (call.isDryRun()) {
@@ -228,7 +253,12 @@ final class StoreMaintenanceCommand {
         if (!call.flag(NOW)) {
             awaitReturn(steps, present);
         }
-        steps.end(ids);
+        // A maintenance that another user has begun during the wait is not the one to end.
+        steps.end(
+                ids,
+                entry ->
+                        entries.containsKey(entry.store())
+                                && entries.get(entry.store()).who().equals(entry.who()));
         Map<Long, StoreStatus> after = steps.read(() -> StoreStatus.readAll(steps.client()));
         for (long id : present) {
             StoreStatus store = StoreStatus.require(after, id);

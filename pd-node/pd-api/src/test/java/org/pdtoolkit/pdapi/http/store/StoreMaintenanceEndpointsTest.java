@@ -132,11 +132,28 @@ class StoreMaintenanceEndpointsTest {
     }
 
     @Test
-    void onlyTheOwnerRenewsOrEndsAMaintenance() {
+    void onlyTheOwnerRenewsAnExclusiveMaintenance() {
         String begin = "{'store_ids':[%s],'duration':'30m','who':'%s'}";
-        assertHas(response(send("POST", "", begin.formatted("4", "ana"))), "200 ");
+        for (String owner : List.of("ana (exclusive)", "ana (restart)")) {
+            assertHas(response(send("POST", "", begin.formatted("4", owner))), "200 ");
+            assertHas(
+                    response(send("POST", "", begin.formatted("4,5", "bob"))),
+                    "409 ",
+                    "begun by ana");
+            assertHas(response(send("POST", "", begin.formatted("4", owner))), "'renewed': [4]");
+            assertEquals("200 {'ended': [4]}", response(send("DELETE", "?store_id=4", "")));
+        }
+    }
+
+    @Test
+    void anotherUserRenewsAMaintenanceWhichKeepsItsOwner() {
+        String begin = "{'store_ids':[4],'duration':'%s','who':'%s'}";
+        assertHas(response(send("POST", "", begin.formatted("30m", "ana"))), "200 ");
         assertHas(
-                response(send("POST", "", begin.formatted("4,5", "bob"))), "409 ", "begun by ana");
+                response(send("POST", "", begin.formatted("1h", "bob"))),
+                "'left_seconds': 3600,'who': 'ana'",
+                "was begun by ana");
+        assertHas(response(send("POST", "", begin.formatted("1h", "bob (restart)"))), "409 ");
         assertEquals("200 {'ended': []}", response(send("DELETE", "?store_id=4&who=bob", "")));
         assertInMaintenance(4L);
         assertEquals(

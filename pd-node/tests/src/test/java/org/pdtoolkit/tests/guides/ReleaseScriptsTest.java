@@ -1,0 +1,78 @@
+package org.pdtoolkit.tests.guides;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Elections;
+
+/** Runs one script per release, written against that release's pdctl, on one shared cluster. */
+class ReleaseScriptsTest {
+    private static final Path SCRIPTS =
+            Path.of("src/test/resources/release-scripts").toAbsolutePath();
+
+    /** Kills a restart while its command runs, after checking that it holds the store. */
+    private static final String KILLED_RESTART =
+            """
+            USER=ana pdctl store restart 3 --exec 'echo $$ >running; exec sleep 600' &
+            restart=$!
+            until [[ -s running ]]; do kill -0 $restart; sleep 0.1; done
+            USER=bob pdctl store maintenance end 3 --now && code=0 || code=$?
+            kill -KILL $restart "$(<running)"
+            test $code = 7
+            """;
+
+    private static List<String> releases() throws IOException {
+        return Files.readAllLines(GuideHost.ROOT.resolve("pd-node/docs/CHANGELOG.md")).stream()
+                .filter(line -> line.startsWith("## "))
+                .map(line -> line.substring(3))
+                .sorted()
+                .toList();
+    }
+
+    @Test
+    void everyReleaseHasAnUneditedScript() throws IOException, NoSuchAlgorithmException {
+        List<String> sums = new ArrayList<>();
+        for (String release : releases()) {
+            byte[] script = Files.readAllBytes(SCRIPTS.resolve(release + ".bash"));
+            sums.add(
+                    HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(script))
+                            + "  "
+                            + release
+                            + ".bash");
+        }
+        assertEquals(Files.readAllLines(SCRIPTS.resolve("SHA256SUMS")), sums);
+    }
+
+    @Test
+    void everyScriptStillWorks(@TempDir Path directory) throws IOException {
+        try (GuideHost host = new GuideHost(directory)) {
+            host.startCluster(
+                    "election-interval = \"" + Elections.SLOW_SECONDS + "s\"", "lease = 20");
+            host.startStores("--stores=3", "--regions=4");
+            for (String release : releases()) {
+                host.await("pdctl store ok-to-stop 3");
+                host.run("bash '" + SCRIPTS.resolve(release + ".bash") + "'");
+            }
+            aKilledRestartLetsGoOfItsStore(host);
+        }
+    }
+
+    private static void aKilledRestartLetsGoOfItsStore(GuideHost host) {
+        host.run(KILLED_RESTART);
+        host.await("sleep 2; USER=bob pdctl store maintenance begin 3");
+        GuideHost.Result resumed =
+                host.attempt("USER=ana pdctl store restart --resume --exec false");
+        assertEquals(7, resumed.exitCode(), resumed.output());
+        assertTrue(host.run("pdctl store maintenance").contains("bob@"));
+    }
+}

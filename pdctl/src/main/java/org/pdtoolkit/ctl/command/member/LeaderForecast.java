@@ -1,0 +1,94 @@
+package org.pdtoolkit.ctl.command.member;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.ClusterHealth;
+import org.pdtoolkit.ctl.model.MemberAssessment;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.units.GoDuration;
+
+/** Says which member the leader priorities will make the leader, and by when. */
+final class LeaderForecast {
+    private LeaderForecast() {}
+
+    /**
+     * Returns the forecast. A failed read is no error, because the caller's write has succeeded.
+     */
+    static String read(PdClient client) {
+        PdClient quiet = client.withoutWaiting();
+        return Cancellation.orElse(
+                () -> {
+                    Members members = Members.read(quiet);
+                    ClusterHealth health = ClusterHealth.read(quiet);
+                    return describe(
+                            members, health, deadline(quiet.preferring(health.endpoints())));
+                },
+                "'pdctl member' shows who leads.");
+    }
+
+    private static String deadline(PdClient client) {
+        // pd-node shows the interval among its options, and pd-server up to 8.1 in its
+        // configuration.
+        String interval = setting(client, "debug/options", "leader-priority-check-interval");
+        if (interval.matches("\\d{1,12}")) {
+            interval = GoDuration.formatMillis(Long.parseLong(interval));
+        } else if (interval.isEmpty()) {
+            interval = setting(client, "config", "LeaderPriorityCheckInterval");
+        }
+        return interval.isEmpty()
+                ? "within leader-priority-check-interval (1m by default)"
+                : "within " + interval.replaceFirst("m0s$", "m");
+    }
+
+    private static String setting(PdClient client, String route, String name) {
+        return Cancellation.orElse(
+                () -> Json.text(client.json("get the settings", "/pd/api/v1/" + route), name), "");
+    }
+
+    private static String describe(Members members, ClusterHealth health, String deadline) {
+        String leader = members.leader();
+        if (leader.isEmpty()) {
+            return "An election is running; 'pdctl member' shows its result.";
+        }
+        long current = members.priorityOf(leader);
+        long best =
+                health.members().stream()
+                        .filter(member -> obstacle(member).isEmpty())
+                        .mapToLong(member -> members.priorityOf(member.name()))
+                        .reduce(current, Math::max);
+        List<String> next = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
+        for (MemberAssessment member : health.members()) {
+            long priority = members.priorityOf(member.name());
+            if (priority > best) {
+                lines.add(
+                        "%s has priority %s, but cannot lead now: %s."
+                                .formatted(member.label(), priority, obstacle(member)));
+            } else if (priority == best && best > current && obstacle(member).isEmpty()) {
+                next.add(member.name());
+            }
+        }
+        if (next.isEmpty()) {
+            lines.add(
+                    0,
+                    leader
+                            + " stays the leader"
+                            + (lines.isEmpty()
+                                    ? ": no member has a priority above its " + current + "."
+                                    : "."));
+        } else {
+            lines.add(
+                    0,
+                    "%s (priority %s) will take over from %s (%s) %s."
+                            .formatted(String.join(" or ", next), best, leader, current, deadline));
+        }
+        return String.join(" ", lines);
+    }
+
+    private static String obstacle(MemberAssessment member) {
+        return member.learner() ? "it is a learner" : member.problem();
+    }
+}
