@@ -113,7 +113,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final MemberService members;
     private final SelfPromotion promotion;
     private final GroupView view;
-    private final AutoCompactor compactor;
+    private final HistoryCompaction compaction;
     private final CorruptionCheck corruption;
     private final NodeMaintenance maintenance;
     private final SnapshotTransfer snapshots;
@@ -175,7 +175,7 @@ public final class NodeRuntime implements AutoCloseable {
         publication = new MemberPublisher(context, options, decision, membership, state, kv);
         quota = new StoreQuota(self.memberId(), numbers.store(), ordered, machine, kv, maintenance);
         kv.setQuota(quota);
-        compactor = new AutoCompactor(numbers.compaction(), context.now());
+        compaction = new HistoryCompaction(numbers.compaction(), context.now(), machine, kv, quota);
         view = new GroupView(identity.memberId(), state, membership, consensus);
         members =
                 new MemberService(
@@ -596,13 +596,7 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     private void compactHistory() {
-        compactor
-                .due(context.now(), machine.revision(), state.leading())
-                .ifPresent(
-                        revision -> {
-                            LOG.info("history compacted: revision={}", revision);
-                            kv.compact(revision, false);
-                        });
+        compaction.poll(context.now(), state.leading());
         apply.offer(apply::continueCompaction);
     }
 

@@ -176,7 +176,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                         config.snapshotCatchUpEntries(),
                         config.maxRequestBytes(),
                         config.find(EtcdKeys.MAX_TXN_OPS).orElseThrow().intValue(),
-                        compaction(config.autoCompaction()),
+                        compaction(config),
                         config.corruptCheckMillis(),
                         StoreBounds.of(
                                 config.quotaBackendBytes(),
@@ -209,9 +209,12 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                 certificate::explain);
     }
 
-    private static CompactionPolicy compaction(AutoCompaction wanted) {
+    private static CompactionPolicy compaction(NodeConfig config) {
+        AutoCompaction wanted = config.autoCompaction();
         return new CompactionPolicy(
-                wanted.mode() == AutoCompaction.Mode.PERIODIC, wanted.retention());
+                wanted.mode() == AutoCompaction.Mode.PERIODIC,
+                wanted.retention(),
+                !config.etcdOnly() && wanted.retention() > 0);
     }
 
     /** Validates a reload; see {@link Wiring#checkReload}. */

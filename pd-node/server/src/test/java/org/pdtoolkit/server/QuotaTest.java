@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.server.ApiClient.Response;
+import org.pdtoolkit.tests.support.Await;
 
 /** Tests the storage quota on a real node whose KV store is filled through PD's own APIs. */
 @Tag("slow")
@@ -38,7 +39,10 @@ class QuotaTest {
     @Test
     void aFullStoreElectsALeaderAndRecoversAfterCompaction() {
         try (GuardedNode node =
-                new GuardedNode(directory, "--quota-backend-bytes=" + QUOTA_BYTES)) {
+                new GuardedNode(
+                        directory,
+                        "--quota-backend-bytes=" + QUOTA_BYTES,
+                        "--auto-compaction-retention=0")) {
             node.require("pdpb.PD/SetGCBarrier", "barrier_id: 'b' barrier_ts: 9 ttl_seconds: 600");
             assertEquals(37, fill(node, "POST " + KEYSPACES, QuotaTest::keyspace), 3);
 
@@ -58,6 +62,22 @@ class QuotaTest {
             }
             compact(node);
             TestNodes.awaitOk(node.client(), "POST " + KEYSPACES, keyspace(99));
+        }
+    }
+
+    @Test
+    void historyIsCompactedBeforeItFillsTheQuota() {
+        try (GuardedNode node =
+                new GuardedNode(directory, "--quota-backend-bytes=" + QUOTA_BYTES)) {
+            for (int bytes = 0; bytes < QUOTA_BYTES * 0.7; bytes += VALUE.length()) {
+                node.require("etcdserverpb.KV/Put", "key: 'checkpoint' value: '" + VALUE + "'");
+            }
+            Await.until(
+                    "a compaction",
+                    () ->
+                            node.call("etcdserverpb.KV/Range", "key: 'a' revision: 1")
+                                    .text()
+                                    .contains("compacted"));
         }
     }
 

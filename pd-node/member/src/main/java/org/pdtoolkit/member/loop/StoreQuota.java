@@ -112,6 +112,18 @@ public final class StoreQuota {
     }
 
     /**
+     * Returns the used share of the quota or the heap limit; at least 1 during an automatic alarm.
+     */
+    public double usage() {
+        double share =
+                Math.max(
+                        (double) store.usage().liveBytes() / quotaBytes,
+                        (double) memory.usedBytes() / heapBytes);
+        Alarm alarm = alarm();
+        return alarm != null && alarm.automatic() ? Math.max(1, share) : share;
+    }
+
+    /**
      * Rejects a request that would exceed the quota.
      *
      * @param cost size in bytes; a cost of 0 is always accepted

@@ -163,6 +163,8 @@ final class FaultyHost implements AutoCloseable {
     /** Returns the lines of TOML that all members share; NAME stands for the member's name. */
     String settings() {
         String common = GuideHost.TIMING + "quota-backend-bytes = " + QUOTA_BYTES + "\n";
+        // Without this, early compaction would undo fillQuota.
+        common += "auto-compaction-retention = \"0\"\n";
         return !tls()
                 ? common
                 : common

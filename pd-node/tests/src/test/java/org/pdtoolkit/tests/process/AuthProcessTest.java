@@ -252,7 +252,8 @@ class AuthProcessTest {
 
     @Test
     void aFullStoreRaisesAnAlarmThatClearsWhenSpaceIsFreed() {
-        List<String> quota = List.of("--quota-backend-bytes=16MiB");
+        List<String> quota =
+                List.of("--quota-backend-bytes=16MiB", "--auto-compaction-retention=0");
         try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, quota)) {
             cluster.start();
             try (EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
