@@ -163,6 +163,7 @@ class DoctorTest {
                     metrics(
                             "etcd_mvcc_db_total_size_in_bytes"
                                     + " 9\netcd_server_quota_backend_bytes 10\n");
+            case "plaintext" -> metrics("pd_client_plaintext_urls 1\n");
             case "swap" -> metrics("process_swap_bytes 4096\n");
             case "alarm" ->
                     responses.put(
@@ -226,6 +227,7 @@ class DoctorTest {
             peer being moved |                                 | no region has a missing
             slow disk        | disk warning                    | fsync p99 is 256 ms
             blocked disk     | disk failed                     | above the largest
+            plaintext        | certificates warning            | in plaintext
             full quota       | quota warning                   | uses 90%
             swap             | swap warning                    | pd1 (4.0 KiB)
             alarm            | alarms failed                   | disarm NOSPACE

@@ -247,14 +247,21 @@ final class SecurityValidator {
         if (broken.contains(option)) {
             return;
         }
-        boolean speaksTls = false;
-        for (URI url : config.find(option).orElse(List.of())) {
+        List<URI> urls = config.find(option).orElse(List.of());
+        boolean speaksTls = urls.stream().anyMatch(url -> url.getScheme().equals("https"));
+        String plaintext =
+                speaksTls
+                                && !option.equals(ConfigSchema.PEER_URLS)
+                                && !TlsSettings.allowsRemotePlaintext(config)
+                        ? " needs TLS and a client certificate except from loopback;"
+                                + " see --allow-plaintext-clients"
+                        : " is served without TLS although cert is set";
+        for (URI url : urls) {
             boolean https = url.getScheme().equals("https");
-            speaksTls |= https;
             if (https && files.isEmpty()) {
                 problems.add(option + ": " + url + " requires cert and key");
             } else if (!https && files.isPresent() && !option.equals(EtcdKeys.METRICS_URLS)) {
-                warnings.add(option + ": " + url + " is served without TLS although cert is set");
+                warnings.add(option + ": " + url + plaintext);
             }
         }
         if (files.isPresent() && readable) {

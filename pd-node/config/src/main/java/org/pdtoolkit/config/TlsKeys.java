@@ -78,6 +78,14 @@ final class TlsKeys {
                                     + " suites are not configurable.")
                     .register(LIST::add);
 
+    static final ConfigKey<Boolean> ALLOW_PLAINTEXT_CLIENTS =
+            key("allow-plaintext-clients", ConfigType.bool(), Group.SECURITY)
+                    .defaults("false")
+                    .doc(
+                            "Let other hosts use an http client URL among https ones without TLS,"
+                                    + " and so without the certificate that cacert requires.")
+                    .register(LIST::add);
+
     static final List<ConfigKey<?>> ROWS = Collections.unmodifiableList(LIST);
 
     private TlsKeys() {}

@@ -29,6 +29,12 @@ public final class TlsSettings {
                         TlsKeys.CLIENT_CRL_FILE));
     }
 
+    /** Returns whether other hosts may use plaintext on an http client URL among https ones. */
+    public static boolean allowsRemotePlaintext(NodeConfig config) {
+        return config.security().caCert().isEmpty()
+                || config.find(TlsKeys.ALLOW_PLAINTEXT_CLIENTS).orElseThrow();
+    }
+
     /** Returns the settings for outgoing connections to the client ports of other members. */
     public static Optional<TlsFiles> toClientPorts(NodeConfig config) {
         return clientPort(config).map(files -> files.with(files.rules().ofTransport()));

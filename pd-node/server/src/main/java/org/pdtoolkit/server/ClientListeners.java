@@ -18,11 +18,13 @@ import org.pdtoolkit.net.port.ByteCount;
 import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.PortServices;
 import org.pdtoolkit.net.port.UnaryFastPath;
+import org.pdtoolkit.net.port.WaitingCalls;
 import org.pdtoolkit.net.rest.AccessRules;
 import org.pdtoolkit.net.rest.HttpApi;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.pdapi.grpc.PdServices;
 import org.pdtoolkit.pdapi.http.PdApi;
+import org.pdtoolkit.server.observe.ClientMemoryMetrics;
 
 /**
  * The client port with all gRPC services and HTTP endpoints, and the optional ports for HTTP and
@@ -39,7 +41,8 @@ record ClientListeners(NodePorts ports, LocalServices local, Optional<PdServices
         Optional<PdServices> pd =
                 wiring.placement().map(leader -> pdServices(node, wiring, leader));
         List<BindableService> services = new ArrayList<>(wiring.collect(Wiring::services));
-        List<ServerInterceptor> before = wiring.collect(Wiring::interceptors);
+        List<ServerInterceptor> before = new ArrayList<>(wiring.collect(Wiring::interceptors));
+        before.add(new WaitingCalls());
         pd.ifPresent(
                 joined ->
                         joined.services()
@@ -54,6 +57,14 @@ record ClientListeners(NodePorts ports, LocalServices local, Optional<PdServices
         pd.ifPresent(joined -> guards.add(joined.proxyForwarding()));
         guards.addAll(wiring.collect(Wiring::guards));
         services.replaceAll(service -> () -> ServerInterceptors.intercept(service, guards));
+        ClientMemoryMetrics.register(node.metrics());
+        long plaintextUrls = NodeAddresses.urlsWithoutCertificate(config);
+        node.metrics()
+                .gauge(
+                        "pd_client_plaintext_urls",
+                        "Number of http URLs at which other hosts avoid the required"
+                                + " client certificate.",
+                        () -> plaintextUrls);
         RpcMetrics calls = new RpcMetrics(services, node.metrics());
         LocalServices local = LocalServices.open(services, List.of(calls));
 

@@ -1,6 +1,7 @@
 package org.pdtoolkit.server;
 
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
 import io.grpc.protobuf.services.HealthStatusManager;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import org.pdtoolkit.net.auth.TokenService;
 import org.pdtoolkit.net.observe.HealthChecks;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.PortLimits;
+import org.pdtoolkit.net.port.WaitingCalls;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.metastorage.AuthenticatedKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
@@ -112,7 +114,8 @@ final class EtcdWiring implements Wiring {
     @Override
     public List<BindableService> services() {
         List<BindableService> services = new ArrayList<>(etcd.services());
-        services.add(new HealthStatusManager().getHealthService());
+        BindableService health = new HealthStatusManager().getHealthService();
+        services.add(() -> ServerInterceptors.intercept(health, new WaitingCalls()));
         return services;
     }
 

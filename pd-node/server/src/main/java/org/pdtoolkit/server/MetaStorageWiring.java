@@ -3,6 +3,7 @@ package org.pdtoolkit.server;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import java.util.List;
+import org.pdtoolkit.net.port.WaitingCalls;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.metastorage.AuthenticatedKv;
 import org.pdtoolkit.pdapi.grpc.metastorage.GlobalConfigCalls;
@@ -23,7 +24,10 @@ final class MetaStorageWiring implements Wiring {
     public List<BindableService> services() {
         MetaStorageService service =
                 new MetaStorageService(placement.leadership(), placement.cluster(), clientKv.kv());
-        return List.of(() -> ServerInterceptors.intercept(service, clientKv.authenticator()));
+        return List.of(
+                () ->
+                        ServerInterceptors.intercept(
+                                service, new WaitingCalls(), clientKv.authenticator()));
     }
 
     @Override

@@ -40,6 +40,26 @@ final class NodeAddresses {
         return TlsSettings.clientPort(config).filter(files -> secure(urls));
     }
 
+    /** Counts the URLs at which other hosts avoid the client certificate that https requires. */
+    static long urlsWithoutCertificate(NodeConfig config) {
+        List<List<URI>> options = List.of(config.clientUrls(), config.clientHttpUrls());
+        if (config.security().caCert().isEmpty()
+                || options.stream().noneMatch(NodeAddresses::secure)) {
+            return 0;
+        }
+        List<URI> plain =
+                options.stream()
+                        .filter(urls -> !secure(urls) || TlsSettings.allowsRemotePlaintext(config))
+                        .flatMap(List::stream)
+                        .filter(url -> url.getScheme().equals("http"))
+                        .toList();
+        return addresses(plain).stream()
+                .filter(
+                        address ->
+                                address.isUnresolved() || !address.getAddress().isLoopbackAddress())
+                .count();
+    }
+
     static boolean secure(List<URI> urls) {
         return urls.stream().anyMatch(url -> url.getScheme().equals("https"));
     }

@@ -9,8 +9,10 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.config.EtcdKeys;
 import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.Keepalive;
+import org.pdtoolkit.net.port.Plaintext;
 import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.port.PortServices;
 import org.pdtoolkit.net.port.ServedProtocols;
@@ -42,17 +44,30 @@ final class NodePorts implements AutoCloseable {
         listening = true;
         boolean onlyGrpc = config.etcdOnly() && !config.clientHttpUrls().isEmpty();
         PortLimits limits = limits();
+        Plaintext plaintext =
+                TlsSettings.allowsRemotePlaintext(config) ? Plaintext.ALL : Plaintext.LOOPBACK;
         listen(
                 config.clientUrls(),
+                plaintext,
                 onlyGrpc ? ServedProtocols.GRPC : ServedProtocols.ALL,
                 limits,
                 clients);
-        listen(config.clientHttpUrls(), ServedProtocols.HTTP, limits, http);
-        listen(config.metricsUrls(), ServedProtocols.HTTP, limits.withOneThread(), metrics);
+        listen(config.clientHttpUrls(), plaintext, ServedProtocols.HTTP, limits, http);
+        listen(
+                config.metricsUrls(),
+                Plaintext.ALL,
+                ServedProtocols.HTTP,
+                limits.withOneThread(),
+                metrics);
     }
 
+    /** An http URL among https ones accepts TLS too, and plaintext as {@code plaintext} allows. */
     private void listen(
-            List<URI> urls, ServedProtocols protocols, PortLimits limits, List<ClientPort> ports) {
+            List<URI> urls,
+            Plaintext plaintext,
+            ServedProtocols protocols,
+            PortLimits limits,
+            List<ClientPort> ports) {
         PortServices transport =
                 PortServices.of(List.of(), call -> new CompletableFuture<>())
                         .only(protocols)
@@ -62,7 +77,8 @@ final class NodePorts implements AutoCloseable {
             ClientPort port =
                     ClientPort.listen(
                             NodeAddresses.addresses(group),
-                            NodeAddresses.portTls(config, group),
+                            NodeAddresses.portTls(config, urls),
+                            NodeAddresses.secure(group) ? Plaintext.NONE : plaintext,
                             transport,
                             limits);
             ports.add(port);

@@ -117,6 +117,32 @@ class ListenersTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anHttpUrlAmongHttpsOnesAcceptsTlsAndLocalPlaintext(boolean allowed) throws Exception {
+        TlsFiles files = Certificates.issue().files(directory, true);
+        PdNode node =
+                start(
+                        url("https", clients) + ",http://0.0.0.0:" + other.getPort(),
+                        "--advertise-client-urls=" + url("https", clients),
+                        "--etcd-only",
+                        "--allow-plaintext-clients=" + allowed,
+                        "--cacert=" + files.authority().orElseThrow(),
+                        "--cert=" + directory.resolve("node.pem"),
+                        "--key=" + directory.resolve("node.key"));
+        try (node;
+                ApiClient secure = new ApiClient(other, Optional.of(files), Map.of(), () -> "0");
+                ApiClient plain = new ApiClient(other, Optional.empty(), Map.of(), () -> "0")) {
+            for (ApiClient client : List.of(secure, plain)) {
+                TestNodes.awaitOk(client, "etcdserverpb.KV/Put", "key: 'a'");
+                assertTrue(
+                        client.require("GET /metrics", "")
+                                .text()
+                                .contains("pd_client_plaintext_urls " + (allowed ? 1 : 0)));
+            }
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {1, 300})
     void maxTxnOpsLimitsClientsButNotPd(int limit) {
         PdNode node = start(url("http", clients), "--max-txn-ops=" + limit);

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import org.pdtoolkit.etcdapi.gateway.JsonMessages.BadBodyException;
+import org.pdtoolkit.net.port.ClientMemory;
 import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
@@ -42,6 +44,7 @@ public final class JsonGateway implements HttpHandler {
     private static final String AUTHORIZATION = "authorization";
     private static final String SUBPROTOCOL = "Sec-WebSocket-Protocol";
     private static final String BEARER = "Bearer";
+    private static final long QUEUED_REQUEST_BYTES = 256;
     private static final Pattern CONNECTION_UPGRADE =
             Pattern.compile("(?i)(^|,)\\s*upgrade\\s*(,|$)");
 
@@ -123,13 +126,29 @@ public final class JsonGateway implements HttpHandler {
                     method.getType().clientSendsOneMessage()
                             ? List.of(JsonMessages.first(method, call.body()))
                             : JsonMessages.all(method, call.body());
+            // The requests of a stream stay queued for as long as the client reads no response.
+            ClientMemory.Reservation queued =
+                    ClientMemory.WATCHES.account("json-gateway").reservation();
+            if (requests.size() > 1
+                    && !queued.add(call.body().length + QUEUED_REQUEST_BYTES * requests.size())) {
+                reply.complete(failure(ClientMemory.WATCHES.refusal()));
+                return;
+            }
             ClientCall<Q, A> onward =
                     services.newCall(method, CallOptions.DEFAULT.withExecutor(executor));
             ClientCall.Listener<A> answer =
                     method.getType().serverSendsOneMessage()
                             ? new UnaryResponseListener<>(reply)
                             : new StreamingResponseListener<>(onward, reply);
-            onward.start(answer, metadata(call));
+            onward.start(
+                    new SimpleForwardingClientCallListener<>(answer) {
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            queued.close();
+                            super.onClose(status, trailers);
+                        }
+                    },
+                    metadata(call));
             onward.request(1);
             requests.forEach(onward::sendMessage);
             onward.halfClose();

@@ -9,6 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.pdtoolkit.kv.EtcdKv;
 import org.pdtoolkit.net.auth.PasswordHasher;
 import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.port.WaitingCalls;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.net.work.BackgroundPool;
 
@@ -87,7 +88,8 @@ public final class EtcdServices implements AutoCloseable {
                                                 version,
                                                 leader,
                                                 leaderOnly,
-                                                access))
+                                                access,
+                                                new WaitingCalls()))
                         .map(messages::before)
                         .<BindableService>map(service -> () -> service)
                         .toList();

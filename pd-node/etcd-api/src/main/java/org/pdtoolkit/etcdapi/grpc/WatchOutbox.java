@@ -2,6 +2,7 @@ package org.pdtoolkit.etcdapi.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicLong;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 import org.pdtoolkit.wire.mvccpb.Event;
 
@@ -21,6 +22,14 @@ final class WatchOutbox {
 
     private static final long BYTES_MAX = 4 << 20;
 
+    /** Estimated heap size of a response or an event, in addition to its serialized size. */
+    private static final int OBJECT_BYTES = 200;
+
+    /** The limit for the queues of all streams. Beyond it, only the transport buffers responses. */
+    private static final long ALL_BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
+
+    private static final AtomicLong ALL_BYTES = new AtomicLong();
+
     private final ServerCallStreamObserver<WatchResponse> client;
     private final int messageBytesMax;
     private final ArrayDeque<WatchResponse> queue = new ArrayDeque<>();
@@ -32,6 +41,9 @@ final class WatchOutbox {
     }
 
     boolean hasRoom() {
+        if (ALL_BYTES.get() >= ALL_BYTES_MAX) {
+            return queue.isEmpty() && client.isReady();
+        }
         return queue.size() < RESPONSES_MAX && bytes < BYTES_MAX;
     }
 
@@ -43,10 +55,26 @@ final class WatchOutbox {
     void send(WatchResponse response) {
         if (queue.isEmpty() && client.isReady()) {
             client.onNext(response);
-        } else {
-            queue.add(response);
-            bytes += response.getSerializedSize();
+            return;
         }
+        queue.add(response);
+        bytes += response.getSerializedSize();
+        if (ALL_BYTES.getAndAdd(heapBytes(response)) >= ALL_BYTES_MAX) {
+            while (!queue.isEmpty()) {
+                client.onNext(take());
+            }
+        }
+    }
+
+    private WatchResponse take() {
+        WatchResponse response = queue.remove();
+        bytes -= response.getSerializedSize();
+        ALL_BYTES.addAndGet(-heapBytes(response));
+        return response;
+    }
+
+    private static long heapBytes(WatchResponse response) {
+        return response.getSerializedSize() + OBJECT_BYTES * (1L + response.getEventsCount());
     }
 
     /**
@@ -74,14 +102,13 @@ final class WatchOutbox {
     /** Sends queued responses while the transport is ready. */
     void drain() {
         while (!queue.isEmpty() && client.isReady()) {
-            WatchResponse response = queue.poll();
-            bytes -= response.getSerializedSize();
-            client.onNext(response);
+            client.onNext(take());
         }
     }
 
     void clear() {
-        queue.clear();
-        bytes = 0;
+        while (!queue.isEmpty()) {
+            take();
+        }
     }
 }

@@ -14,6 +14,8 @@ import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
+import org.pdtoolkit.net.port.ClientMemory;
+import org.pdtoolkit.net.port.WaitingCalls;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.etcdserverpb.WatchCreateRequest;
@@ -37,6 +39,10 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     private static final String DUPLICATE_ID =
             "mvcc: duplicate watch ID provided on the WatchStream";
 
+    /** Estimated heap size of a watch without its keys, here and in the store. */
+    private static final int WATCH_BYTES = 512;
+
+    private final ClientMemory.Reservation memory = WaitingCalls.reservation();
     private final EtcdKv kv;
     private final ResponseHeaders headers;
     private final WatchOutbox outbox;
@@ -68,6 +74,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         client.disableAutoRequest();
         client.setOnReadyHandler(this::onReady);
         client.setOnCancelHandler(this::end);
+        client.setOnCloseHandler(this::end);
         client.request(1);
     }
 
@@ -114,12 +121,18 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         KeyRange range = WatchMessages.range(create);
         long revision = kv.revision();
         String refusal = rejectReason(create, range);
+        // The keys count twice, because the collector rounds a large array up to whole regions.
+        long bytes = WATCH_BYTES + 2L * (range.key().size() + range.end().size());
+        if (refusal == null && !memory.add(bytes)) {
+            refusal = ClientMemory.WATCHES.refusal().getDescription();
+        }
         if (refusal != null) {
             outbox.send(WatchMessages.notCreated(headers.at(revision), refusal));
             return;
         }
         long id = create.getWatchId() == 0 ? unusedId() : create.getWatchId();
-        OpenWatch watch = new OpenWatch(id, create.getFragment(), create.getProgressNotify());
+        OpenWatch watch =
+                new OpenWatch(id, bytes, create.getFragment(), create.getProgressNotify());
         watches.put(id, watch);
         // Send the "created" response with the revision just before the watch starts, if the client
         // gave no start revision. The client resumes from this response's revision if the stream
@@ -161,6 +174,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         OpenWatch watch = watches.remove(id);
         if (watch != null) {
             paused.remove(watch);
+            memory.add(-watch.bytes);
             watch.inner.cancel();
             outbox.send(WatchMessages.canceled(headers.at(kv.revision()), id));
         }
@@ -244,14 +258,16 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     /** One watch of the stream. Guarded by the stream's lock. */
     private final class OpenWatch implements WatchListener {
         private final long id;
+        private final long bytes;
         private final boolean fragment;
         private final boolean notify;
         private boolean silent = true;
         private boolean asked;
         private ReplicatedKv.Watch inner;
 
-        OpenWatch(long id, boolean fragment, boolean notify) {
+        OpenWatch(long id, long bytes, boolean fragment, boolean notify) {
             this.id = id;
+            this.bytes = bytes;
             this.fragment = fragment;
             this.notify = notify;
         }
@@ -293,6 +309,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
                 if (isOpen()) {
                     watches.remove(id);
                     paused.remove(this);
+                    memory.add(-bytes);
                     outbox.send(
                             WatchMessages.compacted(
                                     headers.withoutRevision(), id, compactRevision));

@@ -1,7 +1,7 @@
 package org.pdtoolkit.net.auth;
 
 import java.security.SecureRandom;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +33,11 @@ public final class SimpleTokens implements TokenService {
      */
     private static final long AHEAD_MAX = 5_000;
 
+    /**
+     * Beyond this many tokens, the least recently used one expires, and its client logs in again.
+     */
+    static final long TOKENS_MAX = Math.min(1_000_000, Runtime.getRuntime().maxMemory() >> 13);
+
     private final long ttlNanos;
     private final LongSupplier nanoTime;
     private final LongSupplier authRevision;
@@ -40,8 +45,8 @@ public final class SimpleTokens implements TokenService {
     private final LongFunction<CompletableFuture<Void>> awaitApplied;
     private final SecureRandom random = new SecureRandom();
 
-    // The valid logins by token. Guarded by this object.
-    private final Map<String, Login> logins = new HashMap<>();
+    // The valid logins by token, least recently used first. Guarded by this object.
+    private final Map<String, Login> logins = new LinkedHashMap<>(16, 0.75f, true);
     private long sweptNanos;
 
     private static final class Login {
@@ -123,7 +128,10 @@ public final class SimpleTokens implements TokenService {
         if (change instanceof AuthChange.Login login) {
             long now = nanoTime.getAsLong();
             sweep(now);
-            logins.put(changed.token(), new Login(login.user(), now + ttlNanos));
+            logins.put(changed.token(), new Login(login.user().intern(), now + ttlNanos));
+            if (logins.size() > TOKENS_MAX) {
+                logins.remove(logins.keySet().iterator().next());
+            }
         } else if (change instanceof AuthChange.UserDelete delete) {
             invalidateUser(delete.user());
         } else if (change instanceof AuthChange.UserPassword password) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.net.port.ForwardedCall;
 import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFileException;
@@ -25,10 +26,21 @@ public final class MemberChannels implements AutoCloseable {
     private static final int IDLE_MINUTES = 5;
 
     private final Optional<TlsFiles> tls;
+    private final boolean forwarding;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
     public MemberChannels(Optional<TlsFiles> tls) {
+        this(tls, false);
+    }
+
+    private MemberChannels(Optional<TlsFiles> tls, boolean forwarding) {
         this.tls = tls;
+        this.forwarding = forwarding;
+    }
+
+    /** Returns channels with the flow-control window that {@link ForwardedCall} accounts for. */
+    public static MemberChannels forForwarding(Optional<TlsFiles> tls) {
+        return new MemberChannels(tls, true);
     }
 
     /**
@@ -50,6 +62,9 @@ public final class MemberChannels implements AutoCloseable {
                         .idleTimeout(IDLE_MINUTES, TimeUnit.MINUTES)
                         .maxInboundMessageSize(Integer.MAX_VALUE)
                         .directExecutor();
+        if (forwarding) {
+            builder.flowControlWindow(ForwardedCall.WINDOW_BYTES);
+        }
         if (!url.isSecure()) {
             return builder.usePlaintext().build();
         }

@@ -31,12 +31,14 @@ final class BodyLimiter extends ChannelDuplexHandler {
     private static final int LINGER_SECONDS = 10;
 
     private final int bytesMax;
+    private final HttpLimiter memory;
     private final RequestBudget.Buffer buffer;
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private long received;
     private boolean refused;
 
-    BodyLimiter(int bytesMax, RequestBudget budget) {
+    BodyLimiter(int bytesMax, RequestBudget budget, HttpLimiter memory) {
+        this.memory = memory;
         this.bytesMax = bytesMax;
         this.buffer = budget.buffer();
     }
@@ -44,6 +46,7 @@ final class BodyLimiter extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (!refused && message instanceof HttpRequest head) {
+            memory.inBody(true);
             checkHead(head);
             ctx.fireChannelRead(head);
             return;
@@ -55,6 +58,7 @@ final class BodyLimiter extends ChannelDuplexHandler {
                     // The body is complete. Release its reservation, because HttpConnection makes
                     // its own for complete requests.
                     buffer.release();
+                    memory.inBody(false);
                 }
                 ctx.fireChannelRead(content);
                 return;

@@ -130,12 +130,23 @@ public final class ClientPort implements AutoCloseable {
             Optional<TlsFiles> tls,
             PortServices content,
             PortLimits limits) {
+        return listen(listen, tls, Plaintext.NONE, content, limits);
+    }
+
+    /** Starts listening on a TLS port that also accepts plaintext from some clients. */
+    public static ClientPort listen(
+            List<InetSocketAddress> listen,
+            Optional<TlsFiles> tls,
+            Plaintext plaintext,
+            PortServices content,
+            PortLimits limits) {
         Optional<SslContext> context = tls.map(files -> context(files, content.traffic()));
         ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
         ConnectionSetup setup =
                 new ConnectionSetup(
                         context,
+                        plaintext,
                         new HandshakeLog(tls),
                         limits,
                         content.traffic(),

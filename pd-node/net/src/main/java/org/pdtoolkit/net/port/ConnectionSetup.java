@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
  */
 record ConnectionSetup(
         Optional<SslContext> tls,
+        Plaintext plaintext,
         HandshakeLog handshakes,
         PortLimits limits,
         ServedProtocols traffic,

@@ -13,14 +13,22 @@ import io.grpc.Status;
  * flags are guarded by this object.
  */
 public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
+    /**
+     * The flow-control window that the upstream channel must have. It fills if the client stalls.
+     */
+    public static final int WINDOW_BYTES = 256 << 10;
+
+    private final ClientMemory.Reservation window;
     private final ServerCall<Q, A> call;
     private final ClientCall<Q, A> upstream;
     private boolean requestWanted;
     private boolean responseWanted;
+    private volatile boolean refused;
 
     private ForwardedCall(ServerCall<Q, A> call, ClientCall<Q, A> upstream) {
         this.call = call;
         this.upstream = upstream;
+        this.window = ClientAccounts.of(call).buffers().reservation();
     }
 
     /**
@@ -42,8 +50,11 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
     private final class FromClient extends ServerCall.Listener<Q> {
         @Override
         public void onMessage(Q message) {
-            upstream.sendMessage(message);
             synchronized (ForwardedCall.this) {
+                if (refused) {
+                    return;
+                }
+                upstream.sendMessage(message);
                 if (upstream.isReady()) {
                     call.request(1);
                 } else {
@@ -54,11 +65,16 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
 
         @Override
         public void onHalfClose() {
-            upstream.halfClose();
+            synchronized (ForwardedCall.this) {
+                if (!refused) {
+                    upstream.halfClose();
+                }
+            }
         }
 
         @Override
         public void onCancel() {
+            window.close();
             upstream.cancel("the client cancelled the forwarded call", null);
         }
 
@@ -67,6 +83,7 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
             synchronized (ForwardedCall.this) {
                 if (responseWanted) {
                     responseWanted = false;
+                    window.resize(0);
                     upstream.request(1);
                 }
             }
@@ -84,8 +101,11 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
         synchronized (this) {
             if (call.isReady()) {
                 upstream.request(1);
-            } else {
+            } else if (window.resize(WINDOW_BYTES)) {
                 responseWanted = true;
+            } else {
+                refused = true;
+                upstream.cancel("the client does not read its responses", null);
             }
         }
     }
@@ -102,8 +122,9 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+        window.close();
         if (!call.isCancelled()) {
-            call.close(status, trailers);
+            call.close(refused ? ClientMemory.BUFFERS.refusal() : status, trailers);
         }
     }
 }

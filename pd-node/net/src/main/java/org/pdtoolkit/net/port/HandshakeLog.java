@@ -22,6 +22,10 @@ final class HandshakeLog {
     private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int CAUSES_MAX = 20;
 
+    static final String REMOTE_PLAINTEXT =
+            "this member requires client certificates, and accepts plaintext only from loopback;"
+                    + " use https, or start the member with --allow-plaintext-clients";
+
     private final Optional<OwnCertificate> certificate;
     private final Set<String> logged = new HashSet<>();
     private long sinceNanos = System.nanoTime();
@@ -45,6 +49,10 @@ final class HandshakeLog {
                         ? OwnCertificate.PLAINTEXT
                         : "the client uses TLS, but this member's client-urls use http://";
         log(remote, cause, () -> cause);
+    }
+
+    void onRemotePlaintext(SocketAddress remote) {
+        log(remote, REMOTE_PLAINTEXT, () -> REMOTE_PLAINTEXT);
     }
 
     private void log(SocketAddress remote, String key, Supplier<String> cause) {

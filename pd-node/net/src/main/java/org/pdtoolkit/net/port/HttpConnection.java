@@ -76,6 +76,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     private final HttpHandler handler;
     private final PortLimits limits;
     private final HttpDeadlines deadlines;
+    private final HttpLimiter memory;
 
     /**
      * Pipelined requests that arrived together with the request in progress. Reading from the
@@ -108,7 +109,8 @@ final class HttpConnection extends ChannelDuplexHandler {
         }
     }
 
-    private HttpConnection(ConnectionSetup setup, HttpDeadlines deadlines) {
+    private HttpConnection(ConnectionSetup setup, HttpDeadlines deadlines, HttpLimiter memory) {
+        this.memory = memory;
         this.handler = setup.http();
         this.limits = setup.limits();
         this.deadlines = deadlines;
@@ -125,13 +127,16 @@ final class HttpConnection extends ChannelDuplexHandler {
                         .setMaxHeaderSize(limits.headerBytesMax());
         pipeline.channel().config().setAutoRead(false);
         pipeline.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        HttpLimiter memory =
+                new HttpLimiter(ClientAccounts.open(pipeline.channel().remoteAddress()));
         pipeline.addLast(
+                memory,
                 deadlines,
                 new HttpServerCodec(decoder),
                 new HttpServerKeepAliveHandler(),
-                new BodyLimiter(limits.httpBodyBytesMax(), RequestBudget.PROCESS),
+                new BodyLimiter(limits.httpBodyBytesMax(), RequestBudget.PROCESS, memory),
                 new HttpObjectAggregator(limits.httpBodyBytesMax(), true),
-                new HttpConnection(setup, deadlines));
+                new HttpConnection(setup, deadlines, memory));
     }
 
     @Override
@@ -373,6 +378,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             write(ctx, HttpReply.of(400, TEXT, "the WebSocket upgrade was abandoned\n"), true);
             return;
         }
+        memory.inBody(true);
         new WebSocketConnection(session, deadlines, limits).takeOver(ctx, head, reply);
     }
 
@@ -409,6 +415,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         } else if (pipelined.isEmpty()) {
             requestInProgress = false;
             deadlines.idle();
+            memory.idle();
             ctx.read();
         } else {
             // Handle the next pipelined request in a new task, because handlers that respond

@@ -42,4 +42,9 @@ final class MessageBoundaries {
     long incompleteBytes() {
         return missing == 0 ? 0 : Integer.toUnsignedLong(length) - missing;
     }
+
+    /** Returns the length of the latest message, or 0 while its prefix is incomplete. */
+    long latestBytes() {
+        return prefixSeen == 0 ? Integer.toUnsignedLong(length) : 0;
+    }
 }

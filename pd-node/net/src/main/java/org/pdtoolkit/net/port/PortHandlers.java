@@ -60,4 +60,11 @@ final class PortHandlers {
                 ? NO_TRACER
                 : content.tracers().get(0).newServerStreamTracer(method, headers);
     }
+
+    /** Returns whether the HTTP/2 path names a unary or server-streaming method of this port. */
+    boolean takesOneRequest(String path) {
+        ServerMethodDefinition<?, ?> method =
+                path.isEmpty() ? null : methods.get(path.substring(1));
+        return method != null && method.getMethodDescriptor().getType().clientSendsOneMessage();
+    }
 }

@@ -33,6 +33,9 @@ public record PortLimits(
 
     private static final int MIB = 1 << 20;
 
+    /** Covers the TLS state, an incomplete frame and the uncounted {@link ClientMemory}. */
+    private static final int HEAP_PER_CONNECTION = 96 << 10;
+
     /**
      * Returns the default limits, as documented in LIMITS.md. Messages may be as large as in PD if
      * the heap allows it. Only the heap limits an HTTP body, because TiDB sends the rules of all
@@ -40,7 +43,7 @@ public record PortLimits(
      */
     public static PortLimits defaults() {
         return new PortLimits(
-                10_000,
+                (int) Math.min(10_000, Runtime.getRuntime().maxMemory() / HEAP_PER_CONNECTION),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(30),
                 Duration.ofMinutes(3),

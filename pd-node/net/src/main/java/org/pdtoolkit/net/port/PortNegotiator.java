@@ -83,16 +83,20 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
         FrameBatch frames = new FrameBatch(grpc);
         WireStreams streams =
                 WireStreams.install(grpc, frames, setup.bytes(), setup.limits().messageBytesMax());
+        ClientAccounts accounts = ClientAccounts.open(sniffer.channel().remoteAddress());
         Attributes.Builder attributes =
                 Attributes.newBuilder()
                         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, sniffer.channel().remoteAddress())
                         .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, sniffer.channel().localAddress())
+                        .set(ClientAccounts.KEY, accounts)
                         .set(WireStream.CONNECTION, streams);
         SslHandler tls = sniffer.pipeline().get(SslHandler.class);
         if (tls != null) {
             attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
         }
         DirectCalls.install(grpc, setup, frames, attributes.build());
+        StreamLimiter.install(grpc, setup.handlers(), accounts);
+        grpc.connection().addListener(new ResetAfterTrailers(grpc));
         sniffer.pipeline()
                 .addAfter(
                         sniffer.name(),

@@ -11,6 +11,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.ReferenceCountUtil;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -43,6 +44,11 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
                                     + "Client sent an HTTP request to an HTTPS server.\n",
                             StandardCharsets.US_ASCII));
 
+    private static final ByteBuf REMOTE_PLAINTEXT =
+            Unpooled.unreleasableBuffer(
+                    Unpooled.copiedBuffer(
+                            "HTTP/1.0 403 Forbidden\r\n\r\n" + HandshakeLog.REMOTE_PLAINTEXT + "\n",
+                            StandardCharsets.US_ASCII));
     private static final ByteBuf HTTP_ON_GRPC =
             Unpooled.unreleasableBuffer(
                     Unpooled.copiedBuffer(
@@ -92,7 +98,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
                                 () -> ctx.close(),
                                 setup.limits().handshake().toMillis(),
                                 TimeUnit.MILLISECONDS);
-        setup.tls().ifPresent(tls -> ctx.pipeline().addFirst(new TlsGate(tls, setup.handshakes())));
+        setup.tls().ifPresent(tls -> ctx.pipeline().addFirst(new TlsGate(tls, setup)));
         ctx.channel().config().setAutoRead(true);
     }
 
@@ -152,28 +158,42 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
         ctx.close();
     }
 
-    /** Starts TLS, or sends an error to a client that uses plain HTTP. */
+    /** Starts TLS, or sends an error to a client that may not use plaintext. */
     private static final class TlsGate extends OptionalSslHandler {
-        private final HandshakeLog log;
+        private final ConnectionSetup setup;
 
-        TlsGate(SslContext tls, HandshakeLog log) {
+        TlsGate(SslContext tls, ConnectionSetup setup) {
             super(tls);
-            this.log = log;
+            this.setup = setup;
         }
 
         @Override
         protected ChannelHandler newNonSslHandler(ChannelHandlerContext ctx) {
-            log.onWrongScheme(ctx.channel().remoteAddress());
-            return new PlainClientRefusal();
+            SocketAddress client = ctx.channel().remoteAddress();
+            if (setup.plaintext().allows(client)) {
+                return null;
+            }
+            if (setup.plaintext() == Plaintext.LOOPBACK) {
+                setup.handshakes().onRemotePlaintext(client);
+                return new PlainClientRefusal(REMOTE_PLAINTEXT);
+            }
+            setup.handshakes().onWrongScheme(client);
+            return new PlainClientRefusal(PLAIN_ON_TLS);
         }
     }
 
     /** Sends a plaintext error response and closes the connection. */
     private static final class PlainClientRefusal extends ChannelInboundHandlerAdapter {
+        private final ByteBuf response;
+
+        PlainClientRefusal(ByteBuf response) {
+            this.response = response;
+        }
+
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             ReferenceCountUtil.release(message);
-            ctx.writeAndFlush(PLAIN_ON_TLS.duplicate()).addListener(ChannelFutureListener.CLOSE);
+            ctx.writeAndFlush(response.duplicate()).addListener(ChannelFutureListener.CLOSE);
         }
     }
 }

@@ -43,7 +43,7 @@ final class RequestBudget {
      * Estimated heap bytes per byte of a request, for its copy, the parser's buffers and the parsed
      * strings.
      */
-    private static final int BYTE_COST = 5;
+    static final int BYTE_COST = 5;
 
     /** Estimated heap bytes per parsed value: an object and its slot in a list or map. */
     private static final int VALUE_COST = 80;

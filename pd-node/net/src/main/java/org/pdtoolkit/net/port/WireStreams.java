@@ -3,9 +3,7 @@ package org.pdtoolkit.net.port;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
-import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -22,7 +20,7 @@ final class WireStreams extends Http2FrameListenerDecorator {
     private final FrameBatch frames;
     private final Http2Connection connection;
     private final Http2Connection.PropertyKey key;
-    private final Http2Connection.PropertyKey inboundKey;
+
     private final ByteCount bytes;
     private final int sizeMax;
 
@@ -40,21 +38,7 @@ final class WireStreams extends Http2FrameListenerDecorator {
         this.key = connection.newKey();
         this.bytes = bytes;
         this.sizeMax = sizeMax;
-        this.inboundKey = connection.newKey();
-        connection.addListener(
-                new Http2ConnectionAdapter() {
-                    @Override
-                    public void onStreamClosed(Http2Stream stream) {
-                        Inbound inbound = stream.removeProperty(inboundKey);
-                        if (inbound != null) {
-                            inbound.buffer().release();
-                        }
-                    }
-                });
     }
-
-    /** Tracks the partially received message of a stream, and the buffer memory reserved for it. */
-    private record Inbound(MessageBoundaries boundaries, RequestBudget.Buffer buffer) {}
 
     /**
      * Installs a new instance in front of gRPC's frame listener.
@@ -119,9 +103,6 @@ final class WireStreams extends Http2FrameListenerDecorator {
             ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endOfStream)
             throws Http2Exception {
         Http2Stream stream = connection.stream(streamId);
-        if (stream != null) {
-            account(stream, data);
-        }
         WireStream wire = stream == null ? null : stream.getProperty(key);
         if (wire == null) {
             return super.onDataRead(ctx, streamId, data, padding, endOfStream);
@@ -132,25 +113,5 @@ final class WireStreams extends Http2FrameListenerDecorator {
         }
         wire.pass(data);
         return taken + super.onDataRead(ctx, streamId, data, padding, endOfStream);
-    }
-
-    /**
-     * Reserves buffer memory for a partially received message. Resets the stream if there is no
-     * room; the client sees RESOURCE_EXHAUSTED.
-     */
-    private void account(Http2Stream stream, ByteBuf data) throws Http2Exception {
-        Inbound inbound = stream.getProperty(inboundKey);
-        if (inbound == null) {
-            inbound = new Inbound(new MessageBoundaries(), RequestBudget.PROCESS.buffer());
-            stream.setProperty(inboundKey, inbound);
-        }
-        inbound.boundaries().advance(data);
-        if (!inbound.buffer().resize(inbound.boundaries().incompleteBytes())) {
-            throw Http2Exception.streamError(
-                    stream.id(),
-                    Http2Error.ENHANCE_YOUR_CALM,
-                    "too many large requests in progress: no buffer memory is left for"
-                            + " this message");
-        }
     }
 }

@@ -134,4 +134,17 @@ class SimpleTokensTest {
         assertTrue(tokens.newPrefix().matches("[a-zA-Z]{16}"));
         assertNotEquals(tokens.newPrefix(), tokens.newPrefix());
     }
+
+    @Test
+    void theLeastRecentlyUsedTokenMakesRoom() {
+        login("alice", "used.1");
+        for (int i = 1; i < SimpleTokens.TOKENS_MAX; i++) {
+            login("bob", "b." + i);
+        }
+        tokens.authenticate("used.1");
+        login("bob", "last.1");
+        assertUnknown("b.1");
+        assertEquals(new Caller("alice", 5), tokens.authenticate("used.1"));
+        assertEquals(new Caller("bob", 5), tokens.authenticate("b.2"));
+    }
 }

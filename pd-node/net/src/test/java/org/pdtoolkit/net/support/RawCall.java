@@ -43,6 +43,9 @@ public final class RawCall implements AutoCloseable {
     /** The final gRPC status, or a description of how the stream ended without one. */
     public final CompletableFuture<String> end = new CompletableFuture<>();
 
+    /** The error code of the server's RST_STREAM. */
+    public final CompletableFuture<Long> reset = new CompletableFuture<>();
+
     /** Starts a call to the method with the given full name. */
     public RawCall(ClientPort port, String method) throws Exception {
         this(port.addresses().get(0), method);
@@ -109,8 +112,9 @@ public final class RawCall implements AutoCloseable {
 
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof Http2ResetFrame reset) {
-                end.complete("reset " + reset.errorCode());
+            if (event instanceof Http2ResetFrame frame) {
+                end.complete("reset " + frame.errorCode());
+                reset.complete(frame.errorCode());
             }
         }
     }

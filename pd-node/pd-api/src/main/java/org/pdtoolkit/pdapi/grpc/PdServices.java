@@ -31,7 +31,7 @@ public final class PdServices implements AutoCloseable {
             long memberId,
             List<? extends PdCalls> calls,
             Optional<TlsFiles> tls) {
-        this.channels = new MemberChannels(tls);
+        this.channels = MemberChannels.forForwarding(tls);
         this.forwarding = new Forwarding(leadership, memberId, channels);
         PdCallTable table = new PdCallTable(new PdChecks(leadership, cluster), forwarding);
         calls.forEach(group -> group.addTo(table));

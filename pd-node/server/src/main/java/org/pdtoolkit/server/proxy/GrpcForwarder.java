@@ -123,6 +123,7 @@ final class GrpcForwarder extends HandlerRegistry {
                                 Math.toIntExact(settings.times().dial().toMillis()))
                         .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .flowControlWindow(ForwardedCall.WINDOW_BYTES)
                         .maxInboundMessageSize(Integer.MAX_VALUE)
                         .directExecutor();
         return secure

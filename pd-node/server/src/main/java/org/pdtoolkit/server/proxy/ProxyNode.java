@@ -21,6 +21,7 @@ import org.pdtoolkit.net.port.PortException;
 import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.port.PortServices;
 import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.server.observe.ClientMemoryMetrics;
 
 /**
  * A node in proxy mode: a client port that forwards requests to the members of a cluster.
@@ -91,6 +92,7 @@ public final class ProxyNode implements AutoCloseable {
                         });
         MetricRegistry metrics = new MetricRegistry();
         ProcessMetrics.register(metrics);
+        ClientMemoryMetrics.register(metrics);
         metrics.gauge(
                 "pd_proxy_endpoints",
                 "Number of member endpoints that the proxy considers available.",

@@ -36,10 +36,27 @@ final class HostChecks {
     }
 
     void run() {
+        report.attempt(CERTIFICATES, this::plaintext);
         report.attempt(CERTIFICATES, this::certificates);
         report.attempt("metrics", this::metrics);
         report.attempt(DISK, this::fsync);
         report.attempt("swap", this::swap);
+    }
+
+    private void plaintext() {
+        for (Map.Entry<Member, Metrics> member : cluster.metrics().entrySet()) {
+            if (member.getValue().sum("pd_client_plaintext_urls", "") > 0) {
+                String name = member.getKey().name();
+                report.warning(
+                        CERTIFICATES,
+                        name
+                                + " requires client certificates, but other hosts can use its"
+                                + " http URL in plaintext without one",
+                        "remove allow-plaintext-clients from "
+                                + name
+                                + ", or change its http client URLs to https or to loopback");
+            }
+        }
     }
 
     private void certificates() {
@@ -58,7 +75,7 @@ final class HostChecks {
         }
         if (expiries.isEmpty()) {
             if (!cluster.states().reachable().isEmpty()) {
-                report.ok(CERTIFICATES, "the client URLs do not use TLS");
+                report.okIfSilent(CERTIFICATES, "the client URLs do not use TLS");
             }
             return;
         }

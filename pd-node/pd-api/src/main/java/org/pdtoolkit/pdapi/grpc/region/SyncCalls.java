@@ -1,5 +1,6 @@
 package org.pdtoolkit.pdapi.grpc.region;
 
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -26,6 +27,11 @@ import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
 public final class SyncCalls implements PdCalls {
     /** Interval of keepalive messages to followers. */
     public static final long KEEP_ALIVE_MILLIS = 10_000;
+
+    /** The streams are few, because each may keep an old version of all regions in memory. */
+    static final int FOLLOWERS_MAX = 32;
+
+    private static final int NAME_MAX = 4_096;
 
     private final PdChecks checks;
     private final PdScheduling cluster;
@@ -69,16 +75,25 @@ public final class SyncCalls implements PdCalls {
         return sender;
     }
 
-    /** Registers a member's stream and closes its previous one. */
-    void bind(String member, SyncRegionsStream stream) {
+    /** Registers a member's stream and closes its previous one. Returns false if it is refused. */
+    boolean bind(String member, SyncRegionsStream stream) {
+        if (member.length() > NAME_MAX
+                || (followers.size() >= FOLLOWERS_MAX && !followers.containsKey(member))) {
+            stream.end(
+                    Status.RESOURCE_EXHAUSTED.withDescription(
+                            "SyncRegions is limited to %d members, and names to %d characters"
+                                    .formatted(FOLLOWERS_MAX, NAME_MAX)));
+            return false;
+        }
         SyncRegionsStream old = followers.put(member, stream);
         if (old != null && old != stream) {
             old.end(ClusterErrors.SYNC_REPLACED.status());
         }
+        return true;
     }
 
     void unbind(SyncRegionsStream stream) {
-        followers.values().remove(stream);
+        followers.values().removeIf(stream::equals);
     }
 
     /** Notifies all streams that regions have changed. Thread-safe and non-blocking. */

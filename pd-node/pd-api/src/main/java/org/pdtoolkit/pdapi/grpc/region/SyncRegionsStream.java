@@ -54,6 +54,7 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
         this.client = client;
         client.setOnReadyHandler(this::scheduleSend);
         client.setOnCancelHandler(this::canceled);
+        client.setOnCloseHandler(this::canceled);
     }
 
     @Override
@@ -63,7 +64,9 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
             end(refusal.get());
             return;
         }
-        calls.bind(request.getMember().getName(), this);
+        if (!calls.bind(request.getMember().getName(), this)) {
+            return;
+        }
         CompletableFuture<Void> unused =
                 calls.history()
                         .startSync(calls.cluster(), request.getStartIndex())
