@@ -32,6 +32,7 @@ final class EtcdServer implements AutoCloseable {
     private final ServerSocket server;
     private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
     private final Map<String, String> pages = new ConcurrentHashMap<>();
+    private final Map<String, Integer> statuses = new ConcurrentHashMap<>();
     private final List<String> calls = new CopyOnWriteArrayList<>();
 
     EtcdServer() {
@@ -59,6 +60,12 @@ final class EtcdServer implements AutoCloseable {
     EtcdServer get(String path, String body) {
         pages.put("GET /pd/api/" + path, body);
         return this;
+    }
+
+    /** Sets the status and the body for a GET request with this whole path. */
+    void get(String path, int status, String body) {
+        pages.put("GET " + path, body);
+        statuses.put("GET " + path, status);
     }
 
     /** Returns the gRPC methods and HTTP requests received so far. */
@@ -114,7 +121,7 @@ final class EtcdServer implements AutoCloseable {
                     calls.add(request);
                     String status =
                             pages.containsKey(request) || request.startsWith("POST")
-                                    ? "200 OK"
+                                    ? statuses.getOrDefault(request, 200) + " OK"
                                     : "404 Not Found";
                     String body =
                             pages.getOrDefault(

@@ -160,7 +160,7 @@ class StuckSchedulingTest {
         Cli cli = run("explain store 1");
 
         assertEquals(1, cli.exit());
-        assertTrue(cli.err().contains("only pd-node"), cli.err());
+        assertTrue(cli.err().contains("needs pd-node"), cli.err());
     }
 
     @Test

@@ -69,6 +69,24 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
                     "evict-stopping-store",
                     "8.5.5");
 
+    /** The first supported release with a route that pdctl calls, by the start of its path. */
+    private static final Map<String, String> ROUTE_SINCE =
+            Map.of(
+                    "/pd/api/v2/keyspaces",
+                    "7.1",
+                    "/resource-manager/",
+                    "7.1",
+                    "/pd/api/v1/stores/check",
+                    "7.5",
+                    "/pd/api/v1/hotspot/buckets",
+                    "7.5",
+                    "/pd/api/v1/regions/keyspace/",
+                    "7.5",
+                    "/pd/api/v1/regions/readquery",
+                    "8.5",
+                    "/pd/api/v1/regions/writequery",
+                    "8.5");
+
     /** A behaviour that only some versions have. The bounds are exact for supported releases. */
     public enum Trait {
         /** Global config items carry their data in {@code value}, not in {@code payload}. */
@@ -128,6 +146,14 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
     /** Returns pd-node's name for a scheduler that a release or its client has named. */
     public static String currentSchedulerName(String name) {
         return name.replaceFirst("^scatter-range-(?!scheduler(-|$))", "scatter-range-scheduler-");
+    }
+
+    /** Returns the series that introduced an HTTP route, if it is one that older releases lack. */
+    public static Optional<String> firstWithRoute(String path) {
+        return ROUTE_SINCE.entrySet().stream()
+                .filter(route -> path.startsWith(route.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst();
     }
 
     /** Returns the major and minor version, as in "8.5". */

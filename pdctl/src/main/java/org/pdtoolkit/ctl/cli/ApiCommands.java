@@ -81,7 +81,7 @@ public final class ApiCommands {
                     ? new CtlException(
                             ExitCode.FAILED,
                             "this server does not record " + what,
-                            "only pd-node records them; on pd-server, search the log")
+                            "the command needs pd-node; on pd-server, search the log")
                     : e;
         }
     }

@@ -28,10 +28,7 @@ public record Table(List<String> headings, List<List<String>> rows) {
         List<?> items = Records.of(tree);
         boolean one = items.size() == 1 && items.get(0) == tree;
         if (one && tree instanceof Map) {
-            List<List<String>> rows = new ArrayList<>();
-            Records.fields(tree)
-                    .forEach((name, value) -> rows.add(List.of(name, Records.cell(value))));
-            return new Table(List.of(), rows);
+            return ofFields(tree);
         }
         if (items.isEmpty() || !(items.get(0) instanceof Map)) {
             List<List<String>> rows = new ArrayList<>();
@@ -48,6 +45,14 @@ public record Table(List<String> headings, List<List<String>> rows) {
             rows.add(row);
         }
         return new Table(names.stream().map(n -> n.toUpperCase(Locale.ROOT)).toList(), rows);
+    }
+
+    /** Returns one row for each field of an object, even if the object wraps a list. */
+    public static Table ofFields(Object object) {
+        List<List<String>> rows = new ArrayList<>();
+        Records.fields(object)
+                .forEach((name, value) -> rows.add(List.of(name, Records.cell(value))));
+        return new Table(List.of(), rows);
     }
 
     /**

@@ -94,7 +94,7 @@ public record RegionHistory(Timeline.Result result, KeyRange keys, Presence pres
         try {
             PdClient client = new PdClient(Discovery.quick(connection));
             Object json = client.json("get the region", "/pd/api/v1/region/id/" + id);
-            return json == null ? List.of() : json;
+            return json == null || Json.text(json, "id").equals("0") ? List.of() : json;
         } catch (CtlException e) {
             Cancellation.check();
             return e.exit() == ExitCode.NOT_FOUND ? List.of() : null;

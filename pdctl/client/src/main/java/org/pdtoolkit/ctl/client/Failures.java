@@ -10,11 +10,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLException;
+import org.pdtoolkit.units.PdRelease;
 
 /** Maps failed requests to an exit code, a message and a hint. */
 final class Failures {
     private static final String CHECK_ADDRESS =
             "check that PD is running there, or pass its client URL with -u or PD_ADDR";
+    private static final String NEEDS_NEWER_SERVER =
+            "this server's version lacks the endpoint: the command needs pd-node or a newer"
+                    + " server. If all commands fail, check that this is a PD client URL";
     private static final int QUOTED_CHARS_MAX = 500;
 
     /** A failed request to one member. */
@@ -66,7 +70,14 @@ final class Failures {
         List<RequestFailure> requests =
                 new ArrayList<>(failures.stream().map(Failure::request).toList());
         Collections.swap(requests, 0, failures.indexOf(best));
-        return new CtlException(best.exit(), message, best.hint(), best.cause(), requests, null);
+        String hint = best.hint();
+        if (hint.equals(NEEDS_NEWER_SERVER)) {
+            hint =
+                    PdRelease.firstWithRoute(request.path())
+                            .map("the command needs pd-server %s or later, or pd-node"::formatted)
+                            .orElse(hint);
+        }
+        return new CtlException(best.exit(), message, hint, best.cause(), requests, null);
     }
 
     /**
@@ -176,7 +187,10 @@ final class Failures {
                         + (message.isEmpty() ? "" : ": " + quoted(message));
         RequestFailure failure = new RequestFailure(0, status, null, error.code(), message);
         if (status == GrpcStatus.UNIMPLEMENTED) {
-            String hint = "this server does not implement " + method + "; use a newer PD version";
+            String hint =
+                    "this server does not implement "
+                            + method
+                            + "; it needs pd-node or a newer server";
             return new Failure(ExitCode.FAILED, endpoint, why, error.hintOr(hint), null, failure);
         }
         ExitCode exit = exitOf(status.httpStatus(), message);
@@ -216,7 +230,7 @@ final class Failures {
             return "the server requires TLS: use https:// instead of http://, and pass --cacert";
         }
         if (means(said, Reason.MISSING_ROUTE)) {
-            return "check that this is a PD client URL, not a peer URL";
+            return NEEDS_NEWER_SERVER;
         }
         if (isUnsafeChange(said)) {
             return "the remaining members must have been connected for 5 s; check 'pdctl health'";

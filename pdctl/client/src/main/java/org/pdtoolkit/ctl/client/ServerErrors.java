@@ -15,6 +15,7 @@ final class ServerErrors {
             Pattern.compile(
                     "^\\[PD:\\w+:(Err\\w*Not(Found|Exist)|ErrInvalidStoreID)]|etcdserver:"
                             + " member not found"
+                            + "|^(operator not found|keyspace does not exist)$"
                             + "|^the label key \\S+ does not exist");
 
     /** Matches the errors whose cause is in the server rather than in the request. */
@@ -75,7 +76,8 @@ final class ServerErrors {
             case SENT_TO_LEARNER -> said.contains("rpc not supported for learner");
             case REVISION_COMPACTED -> said.contains("has been compacted");
             case REVISION_UNAVAILABLE -> said.contains("mvcc: required revision");
-            case NO_OPERATOR -> said.contains("ErrOperatorNotFound");
+            case NO_OPERATOR ->
+                    said.contains("ErrOperatorNotFound") || said.equals("operator not found");
             case UNKNOWN_SETTING -> said.matches(".*config (item|prefix) .* not found.*");
             case TEMPORARY_SETTING -> said.contains("need to clean up TTL first");
             case UNDECODABLE -> UNDECODABLE.matcher(readable(said)).find();
@@ -139,6 +141,12 @@ final class ServerErrors {
     static String hint(int status, String said) {
         if (status >= 500 && INTERNAL.matcher(said).find()) {
             return "see the log of the PD member that returned the error";
+        }
+        if (said.equals("unknown scheduler")) {
+            return "this server's version lacks the scheduler; it needs a newer one, or pd-node";
+        }
+        if (said.contains("ErrDiagnosticDisabled")) {
+            return "'pdctl config set enable-diagnostic true' enables it";
         }
         if (said.contains("ErrStoresNotEnough")) {
             return "add a store first, or lower max-replicas";

@@ -3,7 +3,10 @@ package org.pdtoolkit.ctl.model;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.ProtoMessage;
 
 /** Selects the cluster-wide settings from PD's responses. */
 public final class ClusterConfig {
@@ -42,5 +45,17 @@ public final class ClusterConfig {
     /** Parses a response. PD sends plain text with status 200 for a scheduler without settings. */
     public static Object parse(String body) {
         return body.strip().equals("not implements") ? null : Json.parse(body);
+    }
+
+    /** Reads a scheduler's record through the etcd API. Returns {@code null} if it has none. */
+    public static Object storedScheduler(PdClient client, String clusterId, String name) {
+        ProtoMessage range =
+                new ProtoMessage().with(1, "/pd/" + clusterId + "/scheduler_config/" + name);
+        String record =
+                new GrpcCall(client.connection())
+                        .askAny("read its stored settings", "etcdserverpb.KV/Range", range)
+                        .message(2)
+                        .text(5);
+        return record.isEmpty() ? null : Json.parse(record);
     }
 }

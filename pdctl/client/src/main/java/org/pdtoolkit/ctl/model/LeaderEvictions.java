@@ -3,8 +3,11 @@ package org.pdtoolkit.ctl.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -12,8 +15,8 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 
 /**
- * Reads which stores the evict schedulers keep leaders away from. An original PD does not publish
- * the stores that every such scheduler has chosen; those are then missing.
+ * Reads which stores the evict schedulers keep leaders away from. pd-server's releases omit them
+ * from most schedulers' responses, so those come from its stored records.
  */
 public final class LeaderEvictions {
     /**
@@ -48,16 +51,28 @@ public final class LeaderEvictions {
     private LeaderEvictions() {}
 
     /**
-     * Returns the evictions.
+     * Returns the known evictions.
      *
      * @param schedulers the names of the running schedulers
      */
     public static List<Eviction> read(PdClient client, List<String> schedulers) {
+        return read(client, schedulers, scheduler -> {});
+    }
+
+    /** Like {@link #read(PdClient, List)}, and reports each scheduler whose stores are unknown. */
+    public static List<Eviction> read(
+            PdClient client, List<String> schedulers, Consumer<String> unknown) {
         List<Eviction> evictions = new ArrayList<>();
         for (String scheduler : schedulers) {
             List<Field> fields =
                     FIELDS.stream().filter(field -> field.scheduler().equals(scheduler)).toList();
-            Object config = fields.isEmpty() ? null : config(client, scheduler);
+            if (fields.isEmpty()) {
+                continue;
+            }
+            Object config = state(client, scheduler).orElse(null);
+            if (config == null) {
+                unknown.accept(scheduler);
+            }
             for (Field field : fields) {
                 Iterable<?> stores =
                         Json.field(config, field.name()) instanceof Map<?, ?> byStore
@@ -120,10 +135,35 @@ public final class LeaderEvictions {
         client.delete("end the eviction of store " + id, API + "schedulers/" + MANUAL + "-" + id);
     }
 
+    /**
+     * Returns a running scheduler's settings with its evicted stores; empty if those are unknown.
+     */
+    public static Optional<Object> state(PdClient client, String scheduler) {
+        Object shown = config(client, scheduler);
+        boolean listsStores =
+                FIELDS.stream()
+                        .filter(field -> field.scheduler().equals(scheduler))
+                        .limit(1)
+                        .allMatch(field -> Json.field(shown, field.name()) != null);
+        if (shown != null && listsStores) {
+            return Optional.of(shown);
+        }
+        return Optional.ofNullable(
+                Cancellation.orElse(
+                        () ->
+                                ServerProgram.of(client) == ServerProgram.PD_NODE
+                                        ? shown
+                                        : ClusterConfig.storedScheduler(
+                                                client,
+                                                Members.read(client).clusterId(),
+                                                scheduler),
+                        null));
+    }
+
     private static Object config(PdClient client, String scheduler) {
         String path = "/pd/api/v1/scheduler-config/" + scheduler + "/list";
         try {
-            return client.json("get the settings of " + scheduler, path);
+            return ClusterConfig.parse(client.get("get the settings of " + scheduler, path).body());
         } catch (CtlException e) {
             // The scheduler was just removed, or an older PD has no such endpoint for it.
             if (e.exit() == ExitCode.NOT_FOUND

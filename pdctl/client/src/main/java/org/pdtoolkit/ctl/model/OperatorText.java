@@ -94,6 +94,10 @@ public record OperatorText(String region, String description) {
         if (!end.matches()) {
             return "ended";
         }
+        // PD subtracts the zero time for an operator that never started, and the result saturates.
+        if (end.group(6).startsWith("2562047h")) {
+            return "ended early, before it started";
+        }
         String how = end.group(1) == null ? "ended early" : end.group(1).strip();
         return how.replace("timeout", "timed out") + " after " + end.group(6);
     }

@@ -45,6 +45,12 @@ public final class TsoMeter {
 
     private static double read(Metrics metrics) {
         double count = metrics.sum("pd_server_tso_timestamps_total", "");
-        return count >= 0 ? count : metrics.sum("grpc_server_msg_received_total", "\"Tso\"");
+        if (count >= 0) {
+            return count;
+        }
+        // pd-server counts only requests. Its gRPC counters stay at 0 in older releases.
+        return Math.max(
+                metrics.sum("pd_server_handle_tso_duration_seconds_count", ""),
+                metrics.sum("grpc_server_msg_received_total", "\"Tso\""));
     }
 }

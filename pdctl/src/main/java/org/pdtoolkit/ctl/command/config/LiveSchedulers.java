@@ -10,10 +10,8 @@ import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.ClusterNames;
@@ -148,14 +146,8 @@ final class LiveSchedulers {
             return;
         }
         try {
-            ProtoMessage range =
-                    new ProtoMessage().with(1, "/pd/" + clusterId + "/scheduler_config/" + HOT);
-            String record =
-                    new GrpcCall(client.connection())
-                            .askAny("read its stored settings", "etcdserverpb.KV/Range", range)
-                            .message(2)
-                            .text(5);
-            Object stored = record.isEmpty() ? defaults(HOT).orElseThrow() : Json.parse(record);
+            Object record = ClusterConfig.storedScheduler(client, clusterId, HOT);
+            Object stored = record == null ? defaults(HOT).orElseThrow() : record;
             for (String key : SUBSTITUTES.keySet()) {
                 if (usesNewerLoad(Json.field(stored, key))) {
                     shown.put(key, inEffect(key, Json.field(stored, key)));

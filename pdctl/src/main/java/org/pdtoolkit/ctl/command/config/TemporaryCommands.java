@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.config;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,11 +14,13 @@ import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.SchedulingPause;
 import org.pdtoolkit.ctl.model.TemporarySettings;
@@ -27,6 +30,8 @@ import org.pdtoolkit.ctl.text.Times;
 /** {@code config show temporary} and {@code config delete temporary}. */
 final class TemporaryCommands {
     private static final String ALL = "--all";
+    private static final Duration LAST_LEASE = Duration.ofSeconds(20);
+    private static final long POLL_MILLIS = 250;
     private static final String LIST_HINT = "'pdctl config show temporary' lists the names";
 
     private TemporaryCommands() {}
@@ -195,7 +200,27 @@ final class TemporaryCommands {
             }
         }
         if (!call.isDryRun()) {
+            awaitExpiry(call.client(), names);
             call.show(new Summary("Ended " + all + ".\n", Map.of("ended", names)));
         }
+    }
+
+    /**
+     * Waits until the ended values are no longer stored. Older releases of pd-server keep each
+     * under etcd's shortest lease, and the next command would take it for a value in effect.
+     */
+    private static void awaitExpiry(PdClient client, List<String> names) {
+        Instant soon = client.now().plus(LAST_LEASE);
+        Poller.until(
+                client,
+                LAST_LEASE,
+                POLL_MILLIS,
+                () -> TemporarySettings.read(client).entries(),
+                left ->
+                        left.stream()
+                                .noneMatch(
+                                        one ->
+                                                names.contains(one.key())
+                                                        && one.expires().isBefore(soon)));
     }
 }

@@ -57,9 +57,11 @@ final class Sanitizer {
                     "/etcdserverpb.(Maintenance/(Status|Alarm)|Lease/LeaseTimeToLive)"
                             + "|/pdpb.PD/Get\\w*GCStates?");
 
-    /** The etcd keys in which PD or pdctl keep temporary settings and store maintenance. */
+    /** The etcd keys of temporary settings, store maintenance and automatic evictions. */
     private static final Pattern OWN_KEYS =
-            Pattern.compile("/config/ttl/|/pd/\\d+/config_ttl|/pdctl/store-maintenance/");
+            Pattern.compile(
+                    "/config/ttl/|/pd/\\d+/config_ttl|/pdctl/store-maintenance/"
+                            + "|/pd/\\d+/scheduler_config/evict-(slow|stopping)-[a-z-]+");
 
     private enum Field {
         SECRET,

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
@@ -30,6 +31,9 @@ final class EvictionChecks {
     private final Commands commands;
     private final CheckReport report;
     private final Set<Long> evictedAsSlow = new HashSet<>();
+
+    /** The running schedulers whose stores could not be read. */
+    private final List<String> unreported = new ArrayList<>();
 
     EvictionChecks(
             ClusterView cluster, StoreLiveness stores, Commands commands, CheckReport report) {
@@ -68,22 +72,39 @@ final class EvictionChecks {
                                 + Long.toUnsignedString(id)
                                 + " reports a slow disk (slow score "
                                 + slowScore(id)
-                                + "), and its leaders are not evicted",
+                                + (unreported.isEmpty()
+                                        ? "), and its leaders are not evicted"
+                                        : "); whether its leaders are evicted is unknown"),
                         "check the disk of that host");
             }
+        }
+        for (String scheduler : unreported) {
+            report.warning(
+                    CHECK,
+                    "not checked: this server does not report the stores of " + scheduler,
+                    "look for a store without leaders",
+                    commands.pdctl("store"));
+        }
+        if (Json.items(cluster.cached("the schedulers", "schedulers")).isEmpty()) {
+            // Throws if a new leader has yet to start a stored eviction.
+            LeaderEvictions.manual(cluster.client());
         }
         report.okIfSilent(CHECK, "no store is slow or has its leaders evicted");
     }
 
-    /** Returns the settings of a scheduler, or {@code null} if it is not running. */
+    /** Returns the settings of a scheduler, or {@code null} if it is not running or hides them. */
     private Object config(String scheduler) {
         boolean running =
                 cluster.cached("the schedulers", "schedulers") instanceof List<?> names
                         && names.contains(scheduler);
-        return running
-                ? cluster.find(
-                        "the settings of " + scheduler, "scheduler-config/" + scheduler + "/list")
-                : null;
+        if (!running) {
+            return null;
+        }
+        Optional<Object> state = LeaderEvictions.state(cluster.client(), scheduler);
+        if (state.isEmpty()) {
+            unreported.add(scheduler);
+        }
+        return state.orElse(null);
     }
 
     private static List<Long> ids(Object config, String field) {
@@ -124,6 +145,14 @@ final class EvictionChecks {
     }
 
     private void slowDisk(long id, Object config) {
+        if (Json.field(config, "recovery-duration") == null) {
+            evicted(
+                    SLOW_STORE,
+                    id,
+                    "its disk is slow (slow score " + slowScore(id) + ")",
+                    "check the disk of that host; leaders return after it has recovered");
+            return;
+        }
         long seconds = JsonNumbers.unsigned(config, "recovery-duration");
         String wait = "recovery-duration (" + seconds + " s)";
         if (slowScore(id) > 1 || stores.dead(id)) {

@@ -171,7 +171,10 @@ final class TopPoller {
     private void addEvictions(List<Alert> alerts, Set<String> evicted) {
         Map<String, List<String>> byCause = new LinkedHashMap<>();
         for (LeaderEvictions.Eviction each :
-                LeaderEvictions.read(client, ClusterNames.schedulers(client))) {
+                LeaderEvictions.read(
+                        client,
+                        ClusterNames.schedulers(client),
+                        name -> alerts.add(new Alert(false, name + ": evicted stores unknown")))) {
             evicted.add(each.store());
             byCause.computeIfAbsent(
                             each.scheduler() + " (" + each.cause() + ")", key -> new ArrayList<>())

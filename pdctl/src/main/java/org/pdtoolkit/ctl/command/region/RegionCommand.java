@@ -1,7 +1,11 @@
 package org.pdtoolkit.ctl.command.region;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -9,6 +13,7 @@ import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.Response;
@@ -111,7 +116,7 @@ public final class RegionCommand {
         if (table == null) {
             call.show(RegionView.of(get(call, path).body(), call.names()));
         } else {
-            table.showPartOf(path);
+            table.showPartOf(path, region -> true);
         }
     }
 
@@ -125,8 +130,11 @@ public final class RegionCommand {
 
     private static void show(Invocation call) {
         List<String> arguments = call.arguments();
-        if (!call.flag(TableOption.FLAG)) {
-            regions(call, arguments.isEmpty() ? REGIONS : REGION + "id/" + id(arguments.get(0)));
+        if (!call.flag(TableOption.FLAG) && arguments.isEmpty()) {
+            regions(call, REGIONS);
+        } else if (!call.flag(TableOption.FLAG)) {
+            String id = id(arguments.get(0));
+            showOne(call, "id/" + id, "region " + id + " does not exist");
         } else if (arguments.isEmpty()) {
             RegionsOfTable.read(call).showAll();
         } else {
@@ -154,7 +162,16 @@ public final class RegionCommand {
 
     private static void byKey(Invocation call) {
         byte[] key = Keys.parse(call.argument(0), call.option("--format"));
-        regions(call, REGION + "key/" + Keys.urlEncode(key));
+        showOne(call, "key/" + Keys.urlEncode(key), "PD knows no region that contains the key");
+    }
+
+    /** Shows one region. PD's releases return null or a region 0 in place of an error. */
+    private static void showOne(Invocation call, String route, String missing) {
+        String body = get(call, REGION + route).body();
+        if (body.matches("(?s)\\s*(null|\\{\\s*\"id\":\\s*0\\b).*")) {
+            throw new CtlException(ExitCode.NOT_FOUND, missing, "'pdctl region' lists the regions");
+        }
+        call.show(RegionView.of(body, call.names()));
     }
 
     private static CommandNode keys() {
@@ -298,7 +315,42 @@ public final class RegionCommand {
                     "for example: pdctl region store 1 --type leader");
         }
         String id = Ids.decimal(call.argument(0), "store id", "pdctl region store 1");
-        regions(call, REGIONS + "/store/" + id + "?type=" + type);
+        String path = REGIONS + "/store/" + id + "?type=" + type;
+        if (type.equals("all")) {
+            regions(call, path);
+            return;
+        }
+        // Older releases of PD ignore the type.
+        Predicate<Object> wanted = region -> hasPeer(region, id, type);
+        RegionsOfTable table = RegionsOfTable.read(call);
+        if (table != null) {
+            table.showPartOf(path, wanted);
+            return;
+        }
+        String body = get(call, path).body();
+        List<?> all = Json.list(Json.parse(body), "regions");
+        List<?> kept = all.stream().filter(wanted).toList();
+        if (kept.size() < all.size()) {
+            body = Json.compact(new TreeMap<>(Map.of("count", kept.size(), "regions", kept)));
+        }
+        call.show(RegionView.of(body, call.names()));
+    }
+
+    private static boolean hasPeer(Object region, String store, String type) {
+        List<?> peers =
+                switch (type) {
+                    case "leader" -> Collections.singletonList(Json.field(region, "leader"));
+                    case "pending" -> Json.list(region, "pending_peers");
+                    default ->
+                            Json.list(region, "peers").stream()
+                                    .filter(peer -> Json.text(peer, "role_name").equals("Learner"))
+                                    .toList();
+                };
+        return peers.stream()
+                .anyMatch(
+                        peer ->
+                                JsonNumbers.unsigned(peer, "store_id")
+                                        == Long.parseUnsignedLong(store));
     }
 
     private static void top(CommandNode parent, String name, String summary, String route) {

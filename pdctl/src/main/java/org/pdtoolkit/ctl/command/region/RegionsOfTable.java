@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -63,10 +64,10 @@ record RegionsOfTable(Invocation call, TableRanges table) {
     }
 
     /** Shows the table's part of one of PD's lists. */
-    void showPartOf(String path) {
+    void showPartOf(String path, Predicate<Object> wanted) {
         List<Object> regions = new ArrayList<>();
         read(path, regions);
-        show(regions.stream().map(Json::compact).toList());
+        show(regions.stream().filter(wanted).map(Json::compact).toList());
     }
 
     /** Shows a top list, which PD computes only for the whole cluster. */

@@ -375,7 +375,7 @@ public final class SchedulerCommand {
             shown.keySet().removeAll(HOT_REGION_INTERNALS);
             call.show(View.body(Json.pretty(shown)));
         } else {
-            ApiCommands.show(call, settings);
+            call.show(new SchedulerSettings(call.client(), name, settings.body() + "\n"));
         }
     }
 

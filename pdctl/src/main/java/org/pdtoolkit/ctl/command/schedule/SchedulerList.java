@@ -29,7 +29,9 @@ record SchedulerList(PdClient client, String raw) implements View {
     public Table table() {
         List<String> names = names(tree());
         List<String> paused = names(client.json("get the schedulers", PATH + "?status=paused"));
-        List<LeaderEvictions.Eviction> evictions = LeaderEvictions.read(client, names);
+        List<String> unknown = new ArrayList<>();
+        List<LeaderEvictions.Eviction> evictions =
+                LeaderEvictions.read(client, names, unknown::add);
         List<List<String>> rows = new ArrayList<>();
         for (String name : names) {
             String stores =
@@ -37,7 +39,11 @@ record SchedulerList(PdClient client, String raw) implements View {
                             .filter(eviction -> eviction.scheduler().equals(name))
                             .map(eviction -> eviction.store() + " (" + eviction.cause() + ")")
                             .collect(Collectors.joining(", "));
-            rows.add(List.of(name, paused.contains(name) ? "paused" : "running", stores));
+            rows.add(
+                    List.of(
+                            name,
+                            paused.contains(name) ? "paused" : "running",
+                            unknown.contains(name) ? "unknown" : stores));
         }
         return new Table(List.of("SCHEDULER", "STATE", "EVICTED STORES"), rows);
     }
