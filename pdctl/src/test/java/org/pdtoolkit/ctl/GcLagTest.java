@@ -8,6 +8,7 @@ import static org.pdtoolkit.ctl.EtcdServer.proto;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -195,5 +196,39 @@ class GcLagTest {
                 });
         String found = findings();
         assertTrue(found.contains("the TiDB server 10.0.0.7:4000 has run for 1d6h"), found);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ticdc-a-NOW, 900, ok, false",
+        "ticdc-a-NOW-creating-default_feed-7, 900, ok, false",
+        "ticdc-a-7 ticdc-a-NOW, -900, ok, false",
+        "ticdc-a-7, 900, warning, false",
+        "ticdc-a-7 ticdc-b-NOW, 900, warning, false",
+        "ticdc-a-7 ticdc-a-NOW, 900, warning, true"
+    })
+    void ticdcSafePointsOfAnEarlierClusterId(
+            String ids, long ttl, String verdict, boolean deletes) {
+        byte[] member =
+                proto(1, MemberChangesTest.FIRST_ID, 2, "pd1", 3, "http://h1:2380", 4, pd.url());
+        pd.on("MemberList", call -> call.reply(proto(1, proto(1, -2L), 2, member)));
+        List<Object> services = new ArrayList<>();
+        for (String id : ids.replace("NOW", Long.toUnsignedString(-2)).split(" ", -1)) {
+            services.add(
+                    Map.of(
+                            "service_id",
+                            id,
+                            "safe_point",
+                            hoursAgo(1),
+                            "expired_at",
+                            now.getEpochSecond() + ttl));
+        }
+        pd.get(
+                "v1/gc/safepoint",
+                Json.compact(
+                        Map.of("gc_safe_point", hoursAgo(2), "service_gc_safe_points", services)));
+        String found = findings();
+        assertTrue(found.startsWith("gc\t" + verdict), found);
+        assertEquals(deletes, found.contains("service-gc-safepoint delete ticdc-a-7"), found);
     }
 }

@@ -21,7 +21,7 @@ import org.pdtoolkit.ctl.client.Json;
  * Tests the commands that list, change and wait for members, and {@code log} and {@code tso now}.
  */
 class MemberChangesTest {
-    private static final long FIRST_ID = 0x29fd00000000a001L;
+    static final long FIRST_ID = 0x29fd00000000a001L;
 
     private final EtcdServer pd = new EtcdServer();
 

@@ -71,6 +71,8 @@ final class GcChecks {
         boolean globallyHeld =
                 barriers(Json.list(states, GcStates.GLOBAL), "all keyspaces", running);
         unified(unified, point, globallyHeld);
+        TicdcChecks ticdc = new TicdcChecks(cluster, commands, report);
+        report.attempt(CHECK, () -> ticdc.run(Json.list(unified, "service_gc_safe_points")));
         for (Object state : Json.list(states, "gc_states")) {
             long id = JsonNumbers.unsigned(state, "keyspace_id");
             String scope = "keyspace " + id;

@@ -1,0 +1,73 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.client.GrpcCall;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.ProtoMessage;
+
+/**
+ * Finds the safe points that TiCDC set before a move or a restore. TiCDC's service id ends with
+ * etcd's cluster id, which both change. At its next start TiCDC takes a new id, and the old one
+ * stops GC until it expires.
+ */
+final class TicdcChecks {
+    /** Excludes the short-lived ids, which end with the name of a changefeed. */
+    private static final Pattern SERVICE =
+            Pattern.compile("(?!.*\\d-(?:creating|resuming|initializing)-)(ticdc-.+-)\\d+");
+
+    private final ClusterView cluster;
+    private final Commands commands;
+    private final CheckReport report;
+
+    TicdcChecks(ClusterView cluster, Commands commands, CheckReport report) {
+        this.cluster = cluster;
+        this.commands = commands;
+        this.report = report;
+    }
+
+    /** Checks the elements of {@code service_gc_safe_points}. */
+    void run(List<?> services) {
+        long now = cluster.connection().now().getEpochSecond();
+        List<String> ids =
+                services.stream()
+                        .filter(service -> JsonNumbers.unsigned(service, "expired_at") > now)
+                        .map(service -> Json.text(service, "service_id"))
+                        .filter(SERVICE.asMatchPredicate())
+                        .toList();
+        if (ids.isEmpty()) {
+            return;
+        }
+        long etcdId =
+                new GrpcCall(cluster.client().connection())
+                        .askAny(
+                                "get etcd's cluster id",
+                                "etcdserverpb.Cluster/MemberList",
+                                new ProtoMessage())
+                        .message(1)
+                        .number(1);
+        for (String id : ids) {
+            String current = SERVICE.matcher(id).replaceFirst("$1") + Long.toUnsignedString(etcdId);
+            if (!ids.contains(current)) {
+                report.warning(
+                        GcChecks.CHECK,
+                        "TiCDC's safe point "
+                                + id
+                                + " dates from before a move or restore, and will stop GC"
+                                + " once TiCDC restarts",
+                        "keep it for now, because it protects the changefeeds; restart all TiCDC"
+                                + " servers, and doctor then prints the command that removes it");
+            } else if (!id.equals(current)) {
+                report.warning(
+                        GcChecks.CHECK,
+                        "TiCDC has abandoned the safe point "
+                                + id
+                                + " after a move or restore, which stops GC until it expires",
+                        "delete it; TiCDC now uses " + current,
+                        commands.pdctl("service-gc-safepoint delete", id));
+            }
+        }
+    }
+}
