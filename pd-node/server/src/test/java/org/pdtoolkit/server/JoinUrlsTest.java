@@ -9,6 +9,9 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
@@ -115,6 +124,50 @@ class JoinUrlsTest {
 
         assertEquals(2, membersOf("pd2"));
         assertEquals(runtimes.get("pd1").raftClusterId(), runtimes.get("pd2").raftClusterId());
+    }
+
+    /** A load balancer drops the first connection at once, or the response to the addition. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aJoinSurvivesADroppedConnection(int membersAtDrop) throws IOException {
+        start("pd1");
+        assertEquals(1, membersOf("pd1"));
+        URI target = URI.create("http://" + address("<pd1-client>"));
+        AtomicBoolean dropped = new AtomicBoolean();
+        BooleanSupplier drop = () -> membersOf("pd1") == membersAtDrop && !dropped.getAndSet(true);
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try (ServerSocket balancer = new ServerSocket()) {
+            balancer.bind(Ports.address());
+            Future<?> unused =
+                    threads.submit(
+                            () -> {
+                                while (true) {
+                                    Socket client = balancer.accept();
+                                    Socket server = new Socket(target.getHost(), target.getPort());
+                                    threads.execute(() -> relay(client, server, () -> false));
+                                    threads.execute(() -> relay(server, client, drop));
+                                }
+                            });
+            start("pd2", "--join=http://127.0.0.1:" + balancer.getLocalPort());
+        } finally {
+            threads.shutdownNow();
+        }
+        assertTrue(dropped.get());
+        assertEquals(2, membersOf("pd2"));
+    }
+
+    private static void relay(Socket from, Socket to, BooleanSupplier drop) {
+        byte[] bytes = new byte[4_096];
+        try (from;
+                to) {
+            for (int size = from.getInputStream().read(bytes);
+                    size > 0 && !drop.getAsBoolean();
+                    size = from.getInputStream().read(bytes)) {
+                to.getOutputStream().write(bytes, 0, size);
+            }
+        } catch (IOException closed) {
+            // The other direction has closed both sockets.
+        }
     }
 
     @Test

@@ -127,7 +127,7 @@ final class JoinByClientUrl implements ColdStart {
                     return addMember(endpoints);
                 } catch (StatusRuntimeException e) {
                     String reason = JoinEndpoints.reason(e.getStatus());
-                    if (!JoinEndpoints.isRetriable(e.getStatus()) || deadline.isExpired()) {
+                    if (!endpoints.shouldRetry(e.getStatus()) || deadline.isExpired()) {
                         throw new RetriableStartException(
                                 "cannot join %s: %s. %s"
                                         .formatted(

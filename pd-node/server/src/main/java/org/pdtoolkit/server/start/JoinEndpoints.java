@@ -2,7 +2,10 @@ package org.pdtoolkit.server.start;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import javax.net.ssl.SSLException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.member.peer.PeerHttpClient;
@@ -40,6 +44,9 @@ final class JoinEndpoints {
 
     private boolean reached;
 
+    /** Whether the last round of calls lost a connection, as opposed to finding no server. */
+    private boolean dropped;
+
     JoinEndpoints(List<String> given, MemberChannels channels, ExistingCluster peers) {
         this.given = given;
         this.channels = channels;
@@ -65,6 +72,7 @@ final class JoinEndpoints {
 
     private <T> T callInOrder(Function<ClusterGrpc.ClusterBlockingStub, T> request) {
         StatusRuntimeException failure = null;
+        dropped = false;
         for (String url : List.copyOf(urls)) {
             try {
                 requireSameCluster(url);
@@ -74,6 +82,9 @@ final class JoinEndpoints {
                 urls.add(0, url);
                 return response;
             } catch (StatusRuntimeException e) {
+                dropped |=
+                        isDropped(e.getStatus())
+                                && (clusterIds.isEmpty() || clusterIds.containsKey(url));
                 if (failure == null || rank(e.getStatus()) > rank(failure.getStatus())) {
                     failure = e;
                 }
@@ -133,6 +144,27 @@ final class JoinEndpoints {
         return false;
     }
 
+    /**
+     * Returns whether the last call may succeed if repeated. That includes a lost connection, such
+     * as one that a load balancer closed, and a cluster that responded before and is unreachable
+     * now.
+     */
+    boolean shouldRetry(Status status) {
+        return isRetriable(status) || (rank(status) == 0 && (dropped || reached));
+    }
+
+    private static boolean isDropped(Status status) {
+        for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof ConnectException
+                    || cause instanceof NoRouteToHostException
+                    || cause instanceof UnknownHostException
+                    || cause instanceof SSLException) {
+                return false;
+            }
+        }
+        return status.getCode() == Status.Code.UNAVAILABLE;
+    }
+
     /** Returns the next step after a failed call. */
     String hint() {
         if (reached || clusterIds.isEmpty()) {
@@ -160,7 +192,7 @@ final class JoinEndpoints {
      * Returns whether to retry: yes for a timeout or a temporary cluster error, no for a wrong
      * address.
      */
-    static boolean isRetriable(Status status) {
+    private static boolean isRetriable(Status status) {
         return status.getCode() == Status.Code.DEADLINE_EXCEEDED
                 || (status.getCode() == Status.Code.UNAVAILABLE
                         && reason(status).startsWith("etcdserver: "))
