@@ -140,9 +140,11 @@ final class ClusterWiring implements Wiring {
                         node.metrics(),
                         cluster,
                         surveys::execute,
-                        SystemClock.INSTANCE::monotonicNanos);
+                        SystemClock.INSTANCE::monotonicNanos,
+                        node.config()::announcedVersion);
         heartbeats = new HeartbeatMetrics(node.metrics(), this::address);
         streams.listener(heartbeats::sent);
+        streams.bindListener(heartbeats::onStreamBound);
         streams.delayListener(heartbeats::onRegionDelay);
 
         ReplicationMode replication = assembly.replication();

@@ -221,4 +221,14 @@ class ListenersTest {
         }
         assertEquals(Set.of(), errors);
     }
+
+    @Test
+    void theDashboardsOldAddressesNameTheStandaloneProgram() throws IOException {
+        PdNode node = start(url("http", clients));
+        try (node) {
+            for (String path : List.of("/dashboard/", "/dashboard/api/info/info")) {
+                assertTrue(RawHttp.get(clients, path).body().contains("tidb-dashboard --pd"), path);
+            }
+        }
+    }
 }

@@ -97,6 +97,12 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
         NAME_IN_SCHEDULER_RECORD("6.5.0", "8.5.0"),
         /** Says scatter-range-NAME instead of scatter-range-scheduler-NAME. */
         SHORT_SCATTER_RANGE_NAME("6.5.0", "8.5.0"),
+        /** The Overview board expects one series for each size in pd_cluster_status. */
+        CLUSTER_TOTAL_METRICS("6.5.0", "9.0.0"),
+        /** The PD board may read balance moves by source and target; 8.5.7 no longer does. */
+        BALANCE_METRICS_BY_PAIR("6.5.0", "8.5.7"),
+        /** The PD board may read balance moves by store and direction; 8.5.7 does. */
+        BALANCE_METRICS_BY_STORE("8.5.4"),
         /** Has the resource manager. */
         RESOURCE_GROUPS("7.1.0"),
         /** The hot region scheduler knows the priority {@code cpu}. */

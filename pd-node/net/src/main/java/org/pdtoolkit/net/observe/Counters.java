@@ -12,10 +12,25 @@ import java.util.function.LongPredicate;
  */
 public final class Counters {
     private final String[] labels;
-    private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
+    private final Map<String, LongAdder> counts;
 
     public Counters(String... labels) {
+        this(new ConcurrentHashMap<>(), labels);
+    }
+
+    private Counters(Map<String, LongAdder> counts, String[] labels) {
+        this.counts = counts;
         this.labels = labels.clone();
+    }
+
+    /** Returns a view that adds series with other label names to this family. */
+    public Counters withLabels(String... others) {
+        return new Counters(counts, others);
+    }
+
+    /** Exports a counter of another family in this one too. */
+    public void share(LongAdder count, String... values) {
+        counts.put(Labels.text(labels, values), count);
     }
 
     /** Returns the counter for these label values. Callers on a hot path should cache it. */

@@ -2,6 +2,7 @@ package org.pdtoolkit.net.observe;
 
 import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.LongStream;
 
 /**
  * A Prometheus histogram of durations or sizes.
@@ -54,6 +55,17 @@ public final class Histogram {
     /** Returns a histogram of sizes with {@code count} buckets: 1, 2, 4 and so on. */
     public static Histogram ofSizes(int count) {
         return new Histogram(1, doubled(1, count));
+    }
+
+    /** Returns a histogram with the bounds 0, {@code step}, twice that and so on. */
+    public static Histogram linear(long step, int count) {
+        return new Histogram(1, LongStream.range(0, count).map(i -> i * step).toArray());
+    }
+
+    /** Returns a histogram with the bounds 1, {@code factor}, its square and so on. */
+    public static Histogram exponential(long factor, int count) {
+        return new Histogram(
+                1, LongStream.iterate(1, bound -> bound * factor).limit(count).toArray());
     }
 
     private static long[] doubled(long first, int count) {

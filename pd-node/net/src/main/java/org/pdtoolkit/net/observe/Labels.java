@@ -32,7 +32,7 @@ final class Labels {
 
     /** Returns a test for formatted labels whose value for {@code name} is an accepted id. */
     static Predicate<String> hasId(String name, LongPredicate accepted) {
-        Pattern label = Pattern.compile("(?:^|,)" + name + "=\"(\\d+)\"");
+        Pattern label = Pattern.compile("(?:^|,)" + name + "=\"(\\d+)(?:-in|-out)?\"");
         return text -> {
             Matcher id = label.matcher(text);
             return id.find() && accepted.test(Long.parseUnsignedLong(id.group(1)));

@@ -21,6 +21,20 @@ import org.pdtoolkit.net.port.HttpReply;
 public final class HttpApi implements HttpHandler {
     public static final String DASHBOARD = "/dashboard";
 
+    /**
+     * The page at the Dashboard's address. Its first line is that of a PD without the Dashboard.
+     */
+    public static final String DASHBOARD_HELP =
+            """
+            Dashboard is not built.
+            pd-node works with the standalone TiDB Dashboard. Run
+
+                tidb-dashboard --pd MEMBER_URL --feature-version TIDB_VERSION --data-dir DIR
+
+            and open http://127.0.0.1:12333/dashboard/ on that host.
+            The manual has the details in guides/dashboard.md.
+            """;
+
     private static final HttpReply NO_PD =
             HttpResponses.plain(
                     501, "the PD API is not available: this node runs with --etcd-only\n");
@@ -111,6 +125,9 @@ public final class HttpApi implements HttpHandler {
 
     private CompletionStage<HttpReply> route(HttpCall call) {
         String path = call.rawPath();
+        if (pd.isPresent() && path.startsWith(DASHBOARD + "/") && !path.equals(DASHBOARD + "/")) {
+            return CompletableFuture.completedFuture(HttpResponses.plain(404, DASHBOARD_HELP));
+        }
         if (!path.startsWith("/pd/") && !path.startsWith(Router.RESOURCE_ROOT)) {
             return router.route(call, path);
         }

@@ -1,9 +1,11 @@
 package org.pdtoolkit.pdapi.access;
 
 import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.logging.log4j.LogManager;
@@ -12,6 +14,8 @@ import org.pdtoolkit.cluster.access.RateLimit;
 import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig;
 import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig.Section;
 import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.observe.MetricSamples;
 
 /**
  * Enforces the configured rate limits on this member. Each member polls the replicated
@@ -22,11 +26,14 @@ import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
 public final class RateLimiter {
     private static final Logger LOG = LogManager.getLogger(RateLimiter.class);
 
-    private static final Runnable NOTHING = () -> {};
+    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final String CONCURRENCY = "pd_server_api_concurrency";
 
     private final ServiceMiddlewareStore store;
     private final LongSupplier nanos;
     private final Map<Section, Map<String, Limiter>> limiters = new EnumMap<>(Section.class);
+    private final Map<Section, Map<String, ConcurrencyGauge>> gauges = new EnumMap<>(Section.class);
+    private volatile long windowNanos;
 
     /** The rate limit and audit configuration in effect. Written only by {@link #apply}. */
     private volatile ServiceMiddlewareConfig settings = ServiceMiddlewareConfig.DEFAULT;
@@ -42,8 +49,10 @@ public final class RateLimiter {
     public RateLimiter(ServiceMiddlewareStore store, LongSupplier nanos) {
         this.store = store;
         this.nanos = nanos;
+        windowNanos = nanos.getAsLong();
         for (Section section : Section.values()) {
             limiters.put(section, new ConcurrentHashMap<>());
+            gauges.put(section, new ConcurrentHashMap<>());
         }
     }
 
@@ -58,10 +67,41 @@ public final class RateLimiter {
      */
     public Runnable tryAcquire(Section section, String name) {
         Limiter limiter = settings.limits(section).on() ? limiters.get(section).get(name) : null;
-        if (limiter == null) {
-            return NOTHING;
+        if (limiter != null && !limiter.tryAcquire(nanos.getAsLong())) {
+            return null;
         }
-        return limiter.tryAcquire(nanos.getAsLong()) ? limiter::release : null;
+        ConcurrencyGauge gauge =
+                gauges.get(section).computeIfAbsent(name, unseen -> new ConcurrencyGauge());
+        gauge.enter();
+        return () -> {
+            gauge.leave();
+            if (limiter != null) {
+                limiter.release();
+            }
+        };
+    }
+
+    /** Exports the concurrency of each API, whether it has a limit or not. */
+    public void register(MetricRegistry metrics) {
+        metrics.gauges(
+                CONCURRENCY,
+                "Most concurrent requests of each API in the last 15 to 30 s.",
+                this::concurrency);
+    }
+
+    private MetricSamples concurrency() {
+        MetricSamples samples = new MetricSamples();
+        for (Section section : Section.values()) {
+            String kind = section.name().toLowerCase(Locale.ROOT);
+            gauges.get(section)
+                    .forEach(
+                            (api, gauge) ->
+                                    samples.put(
+                                            CONCURRENCY,
+                                            Map.of("kind", kind, "api", api),
+                                            gauge.peak()));
+        }
+        return samples;
     }
 
     /**
@@ -82,6 +122,12 @@ public final class RateLimiter {
      * few seconds.
      */
     public void tick() {
+        long now = nanos.getAsLong();
+        if (now - windowNanos >= WINDOW_NANOS) {
+            windowNanos = now;
+            gauges.values()
+                    .forEach(byName -> byName.values().forEach(ConcurrencyGauge::startWindow));
+        }
         CompletableFuture<Void> unused =
                 store.readLocal()
                         .thenAccept(this::apply)

@@ -85,9 +85,7 @@ public final class UnsupportedEndpoints implements HttpEndpoints {
                 "GET",
                 HttpApi.DASHBOARD + "/",
                 (call, variables) ->
-                        V2Api.done(
-                                HttpReply.of(
-                                        200, HttpResponses.TEXT, "Dashboard is not built.\n")));
+                        V2Api.done(HttpReply.of(200, HttpResponses.TEXT, HttpApi.DASHBOARD_HELP)));
     }
 
     private static HttpEndpoint notImplemented(String text) {

@@ -5,12 +5,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.pdtoolkit.net.observe.Histogram;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.observe.MetricSamples;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.RegionStateCounts;
 import org.pdtoolkit.schedule.cluster.RegionStateCounts.Condition;
+import org.pdtoolkit.units.PdRelease;
 
 /**
  * Publishes the scheduling metrics of the cluster while this member is the PD leader.
@@ -114,6 +117,8 @@ public final class ClusterMetrics {
     private final PdScheduling cluster;
     private final Background background;
     private final LongSupplier nanos;
+    private final Supplier<String> version;
+    private final Histogram bucketDegrees = Histogram.linear(2, 11);
     private final OperatorMetrics operators;
     private final DecisionMetrics decisions;
     private final ScatterMetrics scatters;
@@ -122,20 +127,36 @@ public final class ClusterMetrics {
     private volatile long nextSurvey;
     private volatile boolean surveying;
 
-    /**
-     * Registers the metrics.
-     *
-     * @param nanos a monotonic clock
-     */
+    /** Registers the metrics in the form of PD's master. */
     public ClusterMetrics(
             MetricRegistry metrics,
             PdScheduling cluster,
             Background background,
             LongSupplier nanos) {
+        this(metrics, cluster, background, nanos, PdRelease.MASTER::toString);
+    }
+
+    /**
+     * Registers the metrics.
+     *
+     * @param nanos a monotonic clock
+     * @param version supplies the announced version, whose boards decide the form of some metrics
+     */
+    public ClusterMetrics(
+            MetricRegistry metrics,
+            PdScheduling cluster,
+            Background background,
+            LongSupplier nanos,
+            Supplier<String> version) {
+        this.version = version;
         this.cluster = cluster;
         this.background = background;
         this.nanos = nanos;
-        operators = new OperatorMetrics(metrics);
+        operators = new OperatorMetrics(metrics, this::release);
+        metrics.histogram(
+                "pd_scheduler_buckets_hot_degree_hist",
+                "Hot degree of the hot region buckets, sampled every 10 s.",
+                bucketDegrees);
         decisions = new DecisionMetrics(metrics);
         scatters = new ScatterMetrics(metrics);
         nextSurvey = nanos.getAsLong();
@@ -165,7 +186,11 @@ public final class ClusterMetrics {
         return cluster.query(
                 state -> {
                     MetricSamples now = new MetricSamples();
-                    new StoreGauges(state, now).read();
+                    new StoreGauges(state, now, release()).read();
+                    state.cluster()
+                            .hot()
+                            .buckets()
+                            .forEach(bucket -> bucketDegrees.record(bucket.degree()));
                     new SchedulingGauges(state, now).read();
                     new HotRegionGauges(state.cluster().hot(), now).read();
                     readings = now;
@@ -175,6 +200,10 @@ public final class ClusterMetrics {
                     }
                     return null;
                 });
+    }
+
+    private PdRelease release() {
+        return PdRelease.parse(version.get()).orElse(PdRelease.MASTER);
     }
 
     private void retainStores(LongPredicate exists) {

@@ -25,11 +25,22 @@ final class DecisionMetrics implements DiagnosisListener {
     private final Counters checkers = new Counters("type", "name");
     private final Counters schedulers = new Counters("type", "name");
     private final Counters limits = new Counters("type", "name");
-    private final Counters sources = new Counters("scope", "type", "source");
-    private final Counters targets = new Counters("scope", "type", "target");
+    private final Counters sources = new Counters("scope", "type", "source", "action");
+    private final Counters targets = new Counters("scope", "type", "target", "action");
+    private final Counters filters = new Counters("action", "scope", "type", "source", "target");
+    private final Counters hotStores = new Counters("type", "store");
     private final Map<String, ScopeCounters> known = new HashMap<>();
 
     DecisionMetrics(MetricRegistry metrics) {
+        metrics.counters(
+                        "pd_schedule_filter",
+                        "The source and target filter counts, under their name in older releases.",
+                        filters)
+                .counters(
+                        "pd_scheduler_hot_region",
+                        "Number of times that a store's load qualified it, or did not, as the"
+                                + " source or target of a hot region.",
+                        hotStores);
         metrics.counters(
                         "pd_checker_event_count",
                         "Number of region checks, by checker and outcome.",
@@ -90,7 +101,10 @@ final class DecisionMetrics implements DiagnosisListener {
             LongAdder count = ofStore[reason.ordinal()];
             if (count == null) {
                 String store = Long.toUnsignedString(storeId);
-                count = (target ? targets : sources).of(scope, filter, store);
+                String action = target ? "filter-target" : "filter-source";
+                count = (target ? targets : sources).of(scope, filter, store, action);
+                filters.share(
+                        count, action, scope, filter, target ? "" : store, target ? store : "");
                 ofStore[reason.ordinal()] = count;
             }
             return count;
@@ -102,6 +116,9 @@ final class DecisionMetrics implements DiagnosisListener {
         known.values().forEach(scope -> scope.stores.keySet().removeIf(id -> !exists.test(id)));
         sources.retainIds("source", exists);
         targets.retainIds("target", exists);
+        filters.retainIds("source", exists);
+        filters.retainIds("target", exists);
+        hotStores.retainIds("store", exists);
     }
 
     private ScopeCounters counted(String by) {
@@ -115,6 +132,13 @@ final class DecisionMetrics implements DiagnosisListener {
         if (found) {
             counted.finds.increment();
         }
+    }
+
+    @Override
+    public void onHotStoreRated(String load, long storeId, boolean asSource, boolean qualifies) {
+        String type =
+                (asSource ? "src" : "dst") + (qualifies ? "-store-succ-" : "-store-failed-") + load;
+        hotStores.of(type, Long.toUnsignedString(storeId)).increment();
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
@@ -50,6 +51,8 @@ public final class HeartbeatMetrics {
     private final Counters buckets = new Counters(LABELS);
     private final Histograms bucketIntervals =
             new Histograms(HeartbeatMetrics::bucketIntervals, "address", "store");
+    private final Histogram storeIntervals = Histogram.linear(5, 12);
+    private final RegionLoadMetrics loads;
     private final Map<Long, StoreCounters> byStore = new ConcurrentHashMap<>();
 
     /** The cached metrics of one store, which avoid a label lookup for each heartbeat. */
@@ -62,6 +65,9 @@ public final class HeartbeatMetrics {
         final Histogram heartbeats;
         final Histogram handling;
         final Histogram delay;
+
+        /** The time of the last store heartbeat, or 0. */
+        final AtomicLong heartbeatNanos = new AtomicLong();
 
         StoreCounters(long id) {
             String store = Long.toUnsignedString(id);
@@ -83,6 +89,11 @@ public final class HeartbeatMetrics {
      */
     public HeartbeatMetrics(MetricRegistry metrics, LongFunction<String> addresses) {
         this.addresses = addresses;
+        loads = new RegionLoadMetrics(metrics);
+        metrics.histogram(
+                "pd_scheduler_store_heartbeat_interval_hist",
+                "Seconds between two heartbeats of a store.",
+                storeIntervals);
         metrics.counters(
                         "pd_scheduler_region_heartbeat",
                         "Number of region heartbeats, by store and result.",
@@ -174,6 +185,7 @@ public final class HeartbeatMetrics {
     /** Records the processing time of a batch of region heartbeats. */
     public void onRegionBatch(List<Region> reported, long nanos) {
         for (Region region : reported) {
+            loads.record(region.flow());
             if (region.leader() != null) {
                 of(region.leader().storeId()).handling.record(nanos / reported.size());
             }
@@ -203,6 +215,18 @@ public final class HeartbeatMetrics {
 
     /** Records the processing time of a store heartbeat. */
     public void onStoreHeartbeat(long storeId, long nanos) {
-        of(storeId).heartbeats.record(nanos);
+        StoreCounters store = of(storeId);
+        store.heartbeats.record(nanos);
+        long now = System.nanoTime();
+        long previous = store.heartbeatNanos.getAndSet(now);
+        if (previous != 0) {
+            storeIntervals.record(Math.round((now - previous) / 1e9));
+        }
+    }
+
+    /** Counts the registration of a store's region heartbeat stream, which recurs every minute. */
+    public void onStreamBound(long storeId) {
+        reports.of(of(storeId).address, Long.toUnsignedString(storeId), "report", "bind")
+                .increment();
     }
 }

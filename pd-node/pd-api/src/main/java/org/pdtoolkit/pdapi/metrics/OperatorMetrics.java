@@ -1,6 +1,8 @@
 package org.pdtoolkit.pdapi.metrics;
 
+import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pdtoolkit.net.observe.Counters;
@@ -15,6 +17,7 @@ import org.pdtoolkit.schedule.operator.OperatorListener;
 import org.pdtoolkit.schedule.operator.Step;
 import org.pdtoolkit.schedule.operator.SwitchWitnesses;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.units.PdRelease;
 
 /**
  * Counts operator events and records operator durations.
@@ -39,9 +42,22 @@ final class OperatorMetrics implements OperatorListener {
     private final Histograms durations = new Histograms(OperatorMetrics::durations, "type");
     private final Histograms steps = new Histograms(OperatorMetrics::durations, "type");
     private final Counters balanced = new Counters("type", "store", "direction");
+    private final Counters pairs = balanced.withLabels("type", "source", "target");
+    private final Counters leaderMoves = new Counters("type", "store");
+    private final Counters peerMoves = new Counters("type", "store");
+    private final Supplier<PdRelease> release;
     private final Counters cooled = new Counters("type", "rw", "store", "direction", "dim");
 
-    OperatorMetrics(MetricRegistry metrics) {
+    OperatorMetrics(MetricRegistry metrics, Supplier<PdRelease> release) {
+        this.release = release;
+        metrics.counters(
+                        "pd_scheduler_balance_leader",
+                        "Balance moves of leaders, for the boards of PD 6.5 and 7.1.",
+                        leaderMoves)
+                .counters(
+                        "pd_scheduler_balance_region",
+                        "Balance moves of peers, for the boards of PD 6.5 and 7.1.",
+                        peerMoves);
         metrics.counters(
                         "pd_schedule_operators_count",
                         "Number of operator events, by operator type and event.",
@@ -76,6 +92,10 @@ final class OperatorMetrics implements OperatorListener {
     /** Removes the series of stores that no longer exist. */
     void retainStores(LongPredicate exists) {
         balanced.retainIds("store", exists);
+        pairs.retainIds("source", exists);
+        pairs.retainIds("target", exists);
+        leaderMoves.retainIds("store", exists);
+        peerMoves.retainIds("store", exists);
         cooled.retainIds("store", exists);
     }
 
@@ -122,8 +142,23 @@ final class OperatorMetrics implements OperatorListener {
             cooled.of(what, hot.group(2), from, "out", dimension).increment();
             cooled.of(what, hot.group(2), to, "in", dimension).increment();
         } else {
+            countBalanceMove(type, from, to);
+        }
+    }
+
+    private void countBalanceMove(String type, String from, String to) {
+        PdRelease boards = release.get();
+        if (boards.has(PdRelease.Trait.BALANCE_METRICS_BY_STORE)) {
             balanced.of(type, from, "out").increment();
             balanced.of(type, to, "in").increment();
+        }
+        if (boards.has(PdRelease.Trait.BALANCE_METRICS_BY_PAIR)) {
+            pairs.of(type, from, to).increment();
+            boolean leader = type.equals(SchedulerType.BALANCE_LEADER.text());
+            for (String store : List.of(from + "-out", to + "-in")) {
+                (leader ? leaderMoves.of("move-leader", store) : peerMoves.of("move-peer", store))
+                        .increment();
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package org.pdtoolkit.pdapi.metrics;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +21,7 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.schedule.store.StoreLimits.Change;
 import org.pdtoolkit.schedule.store.StoreStats;
+import org.pdtoolkit.units.PdRelease;
 
 /**
  * Samples the per-store gauges.
@@ -39,8 +41,11 @@ final class StoreGauges {
     private final Scheduling state;
     private final Cluster cluster;
     private final MetricSamples readings;
+    private final boolean summed;
+    private final Map<String, Double> totals = new HashMap<>();
 
-    StoreGauges(Scheduling state, MetricSamples readings) {
+    StoreGauges(Scheduling state, MetricSamples readings, PdRelease release) {
+        this.summed = release.has(PdRelease.Trait.CLUSTER_TOTAL_METRICS);
         this.state = state;
         this.cluster = state.cluster();
         this.readings = readings;
@@ -83,6 +88,18 @@ final class StoreGauges {
         Map<String, String> labels =
                 Map.of("type", type, "engine", engine, "store", Long.toUnsignedString(store.id()));
         readings.put("pd_cluster_status", labels, value);
+    }
+
+    /** Exports a size per store or as a total; never both, because some panels sum the series. */
+    private void size(Store store, String type, double value) {
+        if (summed) {
+            readings.put(
+                    "pd_cluster_status",
+                    Map.of("type", type),
+                    totals.merge(type, value, Double::sum));
+        } else {
+            count(store, type, value);
+        }
     }
 
     /** Sets the state gauges of a store to 0 or 1. Dashboards sum them to count stores. */
@@ -131,12 +148,12 @@ final class StoreGauges {
     private void sizes(Store store) {
         StoreStats stats = store.stats();
         StoreRegions regions = cluster.regions().onStore(store.id());
-        count(store, "storage_size", stats.usedBytes());
-        count(store, "storage_capacity", stats.capacityBytes());
-        count(store, "region_count", regions.count());
-        count(store, "leader_count", regions.count(Part.LEADER));
-        count(store, "witness_count", regions.count(Part.WITNESS));
-        count(store, "learner_count", regions.count(Part.LEARNER));
+        size(store, "storage_size", stats.usedBytes());
+        size(store, "storage_capacity", stats.capacityBytes());
+        size(store, "region_count", regions.count());
+        size(store, "leader_count", regions.count(Part.LEADER));
+        size(store, "witness_count", regions.count(Part.WITNESS));
+        size(store, "learner_count", regions.count(Part.LEARNER));
         status(store, "region_score", StoreScores.region(cluster, store, 0));
         status(store, "leader_score", StoreScores.leader(cluster, store, 0));
         status(store, "region_size", regions.sizeMib());

@@ -36,11 +36,13 @@ import org.pdtoolkit.schedule.store.StoreStats;
 class ClusterMetricsTest {
     private static final long GIB = 1L << 30;
 
+    private String version = "9.0.0-toolkit.1";
     private final MetricRegistry registry = new MetricRegistry();
     private final ScriptedScheduling scheduling = new ScriptedScheduling();
     private final Cluster cluster = scheduling.scheduling.cluster();
     private final ClusterMetrics metrics =
-            new ClusterMetrics(registry, scheduling, (work, answer) -> work.run(), () -> 0);
+            new ClusterMetrics(
+                    registry, scheduling, (work, answer) -> work.run(), () -> 0, () -> version);
 
     @BeforeEach
     void begin() {
@@ -130,6 +132,31 @@ class ClusterMetricsTest {
         assertEquals(1, metrics.get(direction + ",store=\"2\",direction=\"in\"}"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"v6.5.12, true", "v7.5.7, true", "v8.5.3, true", "v8.5.7, false"})
+    void theAnnouncedReleaseGetsTheSeriesOfItsBoards(String announced, boolean pairs) {
+        version = announced;
+        scheduling
+                .scheduling
+                .operators()
+                .add(
+                        OperatorFactory.transferLeader(
+                                cluster, cluster.regions().get(7), "balance-leader-scheduler", 2));
+        report(new Epoch(1, 1), Peer.voter(12, 2));
+        Map<String, Double> metrics = scrape();
+        assertEquals(300.0 * GIB, metrics.get("pd_cluster_status{type=\"storage_capacity\"}"));
+        assertEquals(
+                1,
+                metrics.keySet().stream()
+                        .filter(name -> name.contains("storage_capacity"))
+                        .count());
+        String moves = "pd_scheduler_balance_direction{type=\"balance-leader-scheduler\",";
+        assertEquals(pairs, metrics.containsKey(moves + "source=\"1\",target=\"2\"}"));
+        assertEquals(!pairs, metrics.containsKey(moves + "store=\"1\",direction=\"out\"}"));
+        cluster.stores().remove(1);
+        assertFalse(scrape().keySet().stream().anyMatch(name -> name.contains("\"1-out\"")));
+    }
+
     @Test
     void scatteredRegionsAreCountedByOutcome() {
         RegionScatterer scatter = scheduling.scheduling.scatter();
@@ -154,6 +181,7 @@ class ClusterMetricsTest {
         assertTrue(
                 metrics.keySet().stream()
                         .anyMatch(name -> name.startsWith("pd_schedule_target_filter{")));
+        assertTrue(registry.scrape().contains("pd_schedule_filter{action=\"filter-target\""));
     }
 
     @Test

@@ -21,6 +21,13 @@ public interface DiagnosisListener {
     /** Called after a checker has checked a region or a scheduler has run. */
     default void onChecked(String by, boolean found) {}
 
+    /**
+     * Called after the hot region scheduler has compared a store's load with the average.
+     *
+     * @param load the kind of load, such as {@code write-peer}
+     */
+    default void onHotStoreRated(String load, long storeId, boolean asSource, boolean qualifies) {}
+
     /** Returns a listener that notifies this listener and then {@code other}. */
     default DiagnosisListener and(DiagnosisListener other) {
         DiagnosisListener one = this;
@@ -35,6 +42,13 @@ public interface DiagnosisListener {
             public void onChecked(String by, boolean found) {
                 one.onChecked(by, found);
                 other.onChecked(by, found);
+            }
+
+            @Override
+            public void onHotStoreRated(
+                    String load, long storeId, boolean asSource, boolean qualifies) {
+                one.onHotStoreRated(load, storeId, asSource, qualifies);
+                other.onHotStoreRated(load, storeId, asSource, qualifies);
             }
         };
     }

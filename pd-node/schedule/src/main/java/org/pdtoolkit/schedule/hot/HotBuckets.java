@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -178,6 +179,11 @@ public final class HotBuckets {
             }
         }
         return all;
+    }
+
+    /** Visits all hot buckets. */
+    public void forEach(Consumer<Bucket> visitor) {
+        buckets.values().forEach(known -> visitor.accept(known.bucket));
     }
 
     /** Returns the hot buckets of one region, in key order. */

@@ -158,6 +158,7 @@ final class HotSearch {
                 above(store.least(), store.average(), ratio)
                         && history.always(
                                 kind, store.id(), false, (own, mean) -> above(own, mean, ratio));
+        skips.hotStore(kind, store.id(), true, hot);
         if (!hot) {
             skips.source(store.id(), Reason.STORE_SCORE_DISALLOWED);
         }
@@ -174,6 +175,7 @@ final class HotSearch {
                 below(store.most(), store.average(), ratio)
                         && history.always(
                                 kind, store.id(), true, (own, mean) -> below(own, mean, ratio));
+        skips.hotStore(kind, store.id(), false, cool);
         if (!cool) {
             skips.target(0, store.id(), Reason.STORE_SCORE_DISALLOWED);
         }

@@ -39,4 +39,10 @@ final class SkipRecorder {
     void target(long regionId, long storeId, Reason reason) {
         trail.onSkipped(byTarget, reason, regionId, storeId);
     }
+
+    /** Records whether a store's load qualifies it as the source or target of a hot region. */
+    void hotStore(HotKind kind, long storeId, boolean asSource, boolean qualifies) {
+        String load = kind.traffic().text() + (kind.leaders() ? "-leader" : "-peer");
+        trail.onHotStoreRated(load, storeId, asSource, qualifies);
+    }
 }

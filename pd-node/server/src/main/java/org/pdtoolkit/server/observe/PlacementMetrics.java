@@ -23,6 +23,9 @@ public final class PlacementMetrics {
     /** The keyspace group label. Only the default group exists. */
     private static final String GROUP = "0";
 
+    /** The dc label of the global allocator, by which the boards of PD's releases select it. */
+    private static final String GLOBAL = "global";
+
     private static final String TIME = "pd_cluster_tso";
     private static final String LAG = "pd_cluster_tso_gap_millionseconds";
 
@@ -70,7 +73,7 @@ public final class PlacementMetrics {
                 .gauge(
                         "pd_tso_role",
                         "1 if this member is the TSO allocator, 0 otherwise.",
-                        Map.of("group", GROUP),
+                        Map.of("dc", GLOBAL, "group", GROUP),
                         () -> leadership.serving() ? 1 : 0);
     }
 
@@ -86,8 +89,8 @@ public final class PlacementMetrics {
             return MetricSamples.NONE;
         }
         MetricSamples time = new MetricSamples();
-        time.put(TIME, Map.of("type", "tso", "group", GROUP), physical);
-        time.put(LAG, Map.of("group", GROUP), System.currentTimeMillis() - physical);
+        time.put(TIME, Map.of("type", "tso", "dc", GLOBAL, "group", GROUP), physical);
+        time.put(LAG, Map.of("dc", GLOBAL, "group", GROUP), System.currentTimeMillis() - physical);
         return time;
     }
 
@@ -101,7 +104,7 @@ public final class PlacementMetrics {
         metrics.counter(
                 "pd_tso_events",
                 "Number of TSO events on this member, by type.",
-                Map.of("type", type, "group", GROUP),
+                Map.of("type", type, "dc", GLOBAL, "group", GROUP),
                 count::sum);
     }
 

@@ -49,7 +49,7 @@ class PlacementMetricsTest {
     @Test
     void everyMetricExistsFromTheStart() {
         for (String type : new String[] {"save", "system_time_slow", "err_save_update_ts"}) {
-            assertFigure("pd_tso_events{group=\"0\",type=\"" + type + "\"} 0");
+            assertFigure("pd_tso_events{dc=\"global\",group=\"0\",type=\"" + type + "\"} 0");
         }
         assertFigure("pd_monitor_time_jump_back_total 0");
     }
@@ -72,7 +72,7 @@ class PlacementMetricsTest {
                     default -> new ClockJump(600, 600);
                 };
         placementMetrics.count(event);
-        assertFigure("pd_tso_events{group=\"0\",type=\"" + type + "\"} " + count);
+        assertFigure("pd_tso_events{dc=\"global\",group=\"0\",type=\"" + type + "\"} " + count);
     }
 
     @Test
@@ -107,8 +107,8 @@ class PlacementMetricsTest {
         placementMetrics.count(new IdsReserved(2_000));
         placementMetrics.count(new ClusterIdentified(7, true));
         Map<String, Double> read = MetricText.read(metrics.scrape());
-        assertEquals(now, read.get("pd_cluster_tso{group=\"0\",type=\"tso\"}"));
-        double gap = read.get("pd_cluster_tso_gap_millionseconds{group=\"0\"}");
+        assertEquals(now, read.get("pd_cluster_tso{dc=\"global\",group=\"0\",type=\"tso\"}"));
+        double gap = read.get("pd_cluster_tso_gap_millionseconds{dc=\"global\",group=\"0\"}");
         assertTrue(gap >= 0 && gap < 60_000, "gap: " + gap);
         assertEquals(2_000, read.get("pd_cluster_id{type=\"idalloc\"}"));
         assertEquals(0, read.get("pd_cluster_metadata{type=\"cluster7\"}"));

@@ -3,6 +3,7 @@ package org.pdtoolkit.pdapi.grpc.region;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 import org.pdtoolkit.cluster.operator.CommandMessages;
 import org.pdtoolkit.cluster.region.RegionMessages;
 import org.pdtoolkit.cluster.store.StoreDirectory;
@@ -35,6 +36,7 @@ public final class HeartbeatStreams {
     private final Map<Long, RegionHeartbeatStream> byStore = new ConcurrentHashMap<>();
     private final LongAdder dropped = new LongAdder();
     private volatile Listener listener = (storeId, taken) -> {};
+    private volatile LongConsumer binds = storeId -> {};
     private volatile DelayListener delays = (storeId, seconds) -> {};
 
     /** Receives a callback for each message addressed to a store. */
@@ -62,6 +64,11 @@ public final class HeartbeatStreams {
         listener = heard;
     }
 
+    /** Sets the listener that receives the store's id whenever a stream registers. */
+    public void bindListener(LongConsumer heard) {
+        binds = heard;
+    }
+
     public void delayListener(DelayListener heard) {
         delays = heard;
     }
@@ -75,6 +82,7 @@ public final class HeartbeatStreams {
 
     void bind(long storeId, RegionHeartbeatStream stream) {
         byStore.put(storeId, stream);
+        binds.accept(storeId);
     }
 
     void unbind(RegionHeartbeatStream stream) {

@@ -76,6 +76,7 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
             MetricRegistry metrics) {
         metrics.histograms(
                 "pd_service_audit_handling_seconds", "Time to handle PD HTTP API requests.", times);
+        guard.register(metrics);
         this.cluster = cluster;
         this.guard = guard;
         this.audit = audit;
