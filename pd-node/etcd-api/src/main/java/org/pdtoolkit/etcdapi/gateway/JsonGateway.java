@@ -1,7 +1,6 @@
 package org.pdtoolkit.etcdapi.gateway;
 
 import com.google.protobuf.Message;
-import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
@@ -104,8 +103,7 @@ public final class JsonGateway implements HttpHandler {
         if (bearer) {
             put(metadata, AUTHORIZATION, protocols[1]);
         }
-        ClientCall<Q, A> onward =
-                services.newCall(method, CallOptions.DEFAULT.withExecutor(executor));
+        ClientCall<Q, A> onward = new MeteredCall<>(services, method, executor);
         HttpReply reply =
                 HttpReply.upgrade(new WebSocketCall<>(method, onward, metadata, executor));
         return bearer ? reply.with(SUBPROTOCOL, BEARER) : reply;
@@ -134,8 +132,7 @@ public final class JsonGateway implements HttpHandler {
                 reply.complete(failure(ClientMemory.WATCHES.refusal()));
                 return;
             }
-            ClientCall<Q, A> onward =
-                    services.newCall(method, CallOptions.DEFAULT.withExecutor(executor));
+            ClientCall<Q, A> onward = new MeteredCall<>(services, method, executor);
             ClientCall.Listener<A> answer =
                     method.getType().serverSendsOneMessage()
                             ? new UnaryResponseListener<>(reply)
@@ -150,8 +147,7 @@ public final class JsonGateway implements HttpHandler {
                     },
                     metadata(call));
             onward.request(1);
-            requests.forEach(onward::sendMessage);
-            onward.halfClose();
+            send(onward, requests);
             // Register the cancellation only after the requests are sent, because sending on a
             // cancelled call throws.
             call.disconnected().thenRun(() -> onward.cancel("context canceled", null));
@@ -159,6 +155,15 @@ public final class JsonGateway implements HttpHandler {
             reply.complete(failure(ErrorCatalogue.BAD_JSON.status(e.getMessage())));
         } catch (RuntimeException | Error e) {
             reply.completeExceptionally(e);
+        }
+    }
+
+    private static <Q> void send(ClientCall<Q, ?> call, List<Q> requests) {
+        try {
+            requests.forEach(call::sendMessage);
+            call.halfClose();
+        } catch (IllegalStateException cancelled) {
+            // MeteredCall has refused an early response, and the listener reports that.
         }
     }
 

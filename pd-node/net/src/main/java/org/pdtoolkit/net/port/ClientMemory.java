@@ -37,7 +37,11 @@ public final class ClientMemory {
             new ClientMemory(
                     "buffers", "unsent responses and unread requests", HEAP_BYTES / 2, 8 << 10);
 
-    public static final List<ClientMemory> ALL = List.of(CALLS, WATCHES, BUFFERS);
+    /** Responses that wait for their conversion to JSON. The largest response of etcd just fits. */
+    public static final ClientMemory GATEWAY =
+            new ClientMemory("gateway", "large JSON responses", HEAP_BYTES / 6, 8 << 10);
+
+    public static final List<ClientMemory> ALL = List.of(CALLS, WATCHES, BUFFERS, GATEWAY);
 
     private final String kind;
     private final String contents;

@@ -336,6 +336,8 @@ final class HttpConnection extends ChannelDuplexHandler {
             stream(ctx, reply, close);
             return;
         }
+        // The handler's callbacks would keep the body in the heap until a slow client has read it.
+        gone = null;
         FullHttpResponse response =
                 new DefaultFullHttpResponse(
                         version(), status(reply), Unpooled.wrappedBuffer(reply.body()));

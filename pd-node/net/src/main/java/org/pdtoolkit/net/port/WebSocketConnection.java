@@ -1,6 +1,7 @@
 package org.pdtoolkit.net.port;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -10,6 +11,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
@@ -22,6 +24,7 @@ import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
@@ -118,12 +121,24 @@ final class WebSocketConnection extends ChannelDuplexHandler {
                 .addListener(
                         written -> {
                             if (written.isSuccess()) {
+                                pipeline.get(WebSocket13FrameDecoder.class)
+                                        .setCumulator(WebSocketConnection::append);
                                 session.subscribe(responses);
                                 readIfReady();
                             } else {
                                 ctx.close();
                             }
                         });
+    }
+
+    /** Grows a large frame's buffer by a quarter. Netty's steps of 4 MiB take quadratic time. */
+    private static ByteBuf append(ByteBufAllocator allocator, ByteBuf frame, ByteBuf more) {
+        if (frame.refCnt() == 1
+                && frame.readableBytes() > RequestBudget.SMALL_BYTES
+                && frame.writableBytes() < more.readableBytes()) {
+            frame.ensureWritable(frame.readableBytes() / 4, false);
+        }
+        return ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(allocator, frame, more);
     }
 
     @Override

@@ -13,7 +13,7 @@ public final class ClientMemoryMetrics {
             Map<String, String> labels = Map.of("kind", memory.kind());
             metrics.gauge(
                     "pd_client_memory_bytes",
-                    "Estimated memory that clients hold: calls, watches or buffers.",
+                    "Estimated memory that clients hold, by kind.",
                     labels,
                     memory::usedBytes);
             metrics.gauge(

@@ -19,6 +19,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -261,16 +262,33 @@ class ClientLimitsTest {
     }
 
     @Test
+    void unreadGatewayEventsAreBounded() throws IOException {
+        String body = "{\"create_request\":{\"key\":\"bGFyZ2U=\",\"start_revision\":1}}".repeat(3);
+        leakHttp(
+                "POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
+                        + body.length()
+                        + "\r\n\r\n"
+                        + body);
+    }
+
+    @Test
     void httpHeadersAreBounded() throws IOException {
+        leakHttp("GET /version HTTP/1.1\r\n" + "a:b\r\n".repeat(5_000));
+    }
+
+    private void leakHttp(String request) throws IOException {
         long before = metric("pd_client_memory_refusals_total");
-        byte[] head =
-                ("GET /version HTTP/1.1\r\n" + "a:b\r\n".repeat(5_000))
-                        .getBytes(StandardCharsets.US_ASCII);
+        byte[] head = request.getBytes(StandardCharsets.US_ASCII);
         for (int i = 0; i < 50; i++) {
             Socket socket = new Socket();
             sockets.add(socket);
+            socket.setReceiveBufferSize(4_096);
             socket.connect(SmallCluster.address(memberUrl));
-            socket.getOutputStream().write(head);
+            try {
+                socket.getOutputStream().write(head);
+            } catch (SocketException refused) {
+                // The member has closed the connection before the end of the request.
+            }
         }
         Await.until("a refusal", () -> metric("pd_client_memory_refusals_total") > before);
     }
