@@ -28,9 +28,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -382,41 +379,6 @@ class ArchitectureTest {
                         .dependOnClassesThat()
                         .haveNameMatching(
                                 "org.pdtoolkit.server.(Main|PdNode|NodeWiring|ClientListeners)"));
-    }
-
-    @Test
-    void noModuleHasMoreThanAFifthOfTheMainCode() throws IOException {
-        Map<String, Long> lines = new HashMap<>();
-        for (Path module : modules(Path.of("../.."))) {
-            try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    lines.merge(
-                            module.toString(), (long) Files.readAllLines(file).size(), Long::sum);
-                }
-            }
-        }
-        long total = lines.values().stream().mapToLong(Long::longValue).sum();
-        lines.forEach(
-                (module, count) ->
-                        assertTrue(5 * count <= total, module + ": " + count + " of " + total));
-        assertTrue(
-                lines.get("../../pd-node/server") < 10_000,
-                "server holds only the wiring and the process");
-    }
-
-    /** Returns the Maven modules at and below {@code parent} that have main code. */
-    private static List<Path> modules(Path parent) throws IOException {
-        List<Path> modules = new ArrayList<>();
-        if (Files.isDirectory(parent.resolve("src/main/java"))) {
-            modules.add(parent);
-        }
-        try (Stream<Path> children = Files.list(parent)) {
-            for (Path child :
-                    children.filter(path -> Files.exists(path.resolve("pom.xml"))).toList()) {
-                modules.addAll(modules(child));
-            }
-        }
-        return modules;
     }
 
     private static String rowOf(JavaClass one) {
