@@ -32,7 +32,7 @@ class LostPeerTest {
      */
     @Test
     void aPartitionIsDetectedAndPeersReconnectPromptlyWhenItHeals() {
-        try (NetworkLink cable = layCable()) {
+        try (TestHosts cable = hostsOrSkip(2)) {
             List<NodeProcess> nodes = new ArrayList<>();
             try {
                 for (int i = 1; i <= 3; i++) {
@@ -41,7 +41,7 @@ class LostPeerTest {
                 nodes.forEach(NodeProcess::start);
                 awaitLines(nodes, "ready to serve client requests", 1, Await.LIMIT);
                 awaitLines(nodes, "peer connected:", 2, Await.LIMIT);
-                cable.cut();
+                cable.cut(0, 1);
                 awaitLines(nodes.subList(0, 2), "peer lost:", 1, NOTICED);
                 awaitLines(nodes.subList(2, 3), "peer lost:", 2, NOTICED);
                 cable.mend();
@@ -53,19 +53,19 @@ class LostPeerTest {
         }
     }
 
-    private static NetworkLink layCable() {
+    static TestHosts hostsOrSkip(int count) {
         try {
-            return NetworkLink.create();
+            return TestHosts.create(count);
         } catch (UnsupportedOperationException e) {
             return Assumptions.abort(e.getMessage());
         }
     }
 
     private NodeProcess member(int number) {
-        String url = "http://" + NetworkLink.ADDRESSES.get(number / 3) + ":";
+        String url = "http://" + TestHosts.address(number / 3) + ":";
         String cluster =
                 "pd1=http://%1$s:2380,pd2=http://%1$s:2480,pd3=http://%2$s:2580"
-                        .formatted(NetworkLink.ADDRESSES.get(0), NetworkLink.ADDRESSES.get(1));
+                        .formatted(TestHosts.address(0), TestHosts.address(1));
         return node(
                 "pd" + number,
                 "--client-urls=" + url + (2279 + 100 * number),

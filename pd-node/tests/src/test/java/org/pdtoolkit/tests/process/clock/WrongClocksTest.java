@@ -11,7 +11,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.bench.FailoverBench;
@@ -35,7 +34,6 @@ class WrongClocksTest {
     private final SplittableRandom random = new SplittableRandom(1);
 
     @Test
-    @Tag("long")
     void timestampsNeitherRepeatNorStepBack() throws IOException {
         Path jar = directory.resolve("woven.jar");
         ClockWeaver.writeJar(jar);

@@ -13,13 +13,10 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
@@ -28,7 +25,6 @@ import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeClasses;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.TsoClient;
-import org.pdtoolkit.tests.process.crash.CrashPoint.Scenario;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.CompactionRequest;
@@ -54,19 +50,9 @@ class CrashPointTest {
 
     @TempDir Path directory;
 
-    @Test
-    void nothingIsLostWhenAMemberCrashesUnderLoad() throws IOException {
-        nothingIsLost(EnumSet.of(Scenario.LEADER, Scenario.FOLLOWER));
-    }
-
-    @Test
-    @Tag("long")
-    void nothingIsLostWhenAMemberCrashesDuringARareEvent() throws IOException {
-        nothingIsLost(EnumSet.complementOf(EnumSet.of(Scenario.LEADER, Scenario.FOLLOWER)));
-    }
-
     /** Checks that no acknowledged write is lost and no timestamp is allocated twice. */
-    private void nothingIsLost(Set<Scenario> scenes) throws IOException {
+    @Test
+    void nothingIsLostAtAnyCrashPoint() throws IOException {
         Path jar = directory.resolve("woven.jar");
         CrashWeaver.writeJar(jar);
         List<String> woven = NodeClasses.flagsWithOverrides(jar);
@@ -86,9 +72,7 @@ class CrashPointTest {
             TsoClient client = new TsoClient(cluster.endpoints(), 0).start();
             try {
                 for (CrashPoint point : CrashPoint.values()) {
-                    if (scenes.contains(point.scene())) {
-                        crash(cluster, writer, client, point);
-                    }
+                    crash(cluster, writer, client, point);
                 }
             } finally {
                 writer.close();
