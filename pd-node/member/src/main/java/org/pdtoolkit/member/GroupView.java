@@ -18,12 +18,39 @@ final class GroupView implements Consensus {
     private final GroupState state;
     private final Membership membership;
     private final ConsensusLoop loop;
+    private volatile CompletableFuture<Void> caughtUp = CompletableFuture.completedFuture(null);
+    private volatile boolean promotedInLog;
 
     GroupView(long memberId, GroupState state, Membership membership, ConsensusLoop loop) {
         this.memberId = memberId;
         this.state = state;
         this.membership = membership;
         this.loop = loop;
+    }
+
+    /**
+     * Marks the applied member list as possibly outdated until {@code ready} completes.
+     *
+     * @param promoted whether the log has a promotion of this member that is not applied yet
+     */
+    void onRestart(CompletableFuture<Void> ready, boolean promoted) {
+        caughtUp = ready;
+        promotedInLog = promoted;
+    }
+
+    @Override
+    public boolean isLearner() {
+        return !(promotedInLog && isCatchingUp()) && Consensus.super.isLearner();
+    }
+
+    @Override
+    public boolean isCatchingUp() {
+        return !caughtUp.isDone();
+    }
+
+    @Override
+    public boolean reachesQuorum(long id) {
+        return !state.isPeerCutOff(id);
     }
 
     @Override

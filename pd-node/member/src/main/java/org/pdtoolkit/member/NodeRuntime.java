@@ -94,7 +94,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final Storage storage;
     private final ClusterIdentity identity;
     private final StartDecision decision;
-    private final boolean fresh;
+    private final InheritedPromise inherited;
     private final GroupState state = new GroupState();
     private final PeerDirectory directory;
     private final Membership membership;
@@ -131,7 +131,7 @@ public final class NodeRuntime implements AutoCloseable {
         this.storage = storage;
         this.identity = decision.identity();
         this.decision = decision;
-        this.fresh = decision.fresh();
+
         Environment environment = context.environment();
         workers = environment.workers();
         OrderedStore ordered = new MeasuredStore(storage.ordered(), context);
@@ -164,7 +164,10 @@ public final class NodeRuntime implements AutoCloseable {
                         corruption,
                         history,
                         this::compactLog);
-        VoterPromise promise = promise();
+        inherited =
+                new InheritedPromise(
+                        context, options.dataDir(), self.memberId(), state, membership);
+        VoterPromise promise = inherited.promise();
         MembershipRules rules = new MembershipRules();
         consensus = new ConsensusLoop(context, raft, log, transport, apply, state, promise, rules);
         LeaseIds leaseIds = new LeaseIds(identity.memberId(), environment.wallMillis());
@@ -189,7 +192,8 @@ public final class NodeRuntime implements AutoCloseable {
                         consensus);
         promotion = new SelfPromotion(context, options.dataDir(), identity.memberId(), members);
         callbacks.connect(
-                new PeerCallbacks.Parts(consensus, publication, directory, members, snapshots));
+                new PeerCallbacks.Parts(
+                        consensus, inherited, publication, directory, members, snapshots));
         prepare(raft, rules, applied);
     }
 
@@ -241,24 +245,10 @@ public final class NodeRuntime implements AutoCloseable {
         removal.requireNoReport();
     }
 
-    /**
-     * Creates the {@link VoterPromise}, which keeps this member from voting shortly after a
-     * leader's heartbeat. After a restart this no-vote period begins at once, because the previous
-     * process may have acknowledged a heartbeat just before it exited.
-     */
-    private VoterPromise promise() {
-        RuntimeOptions numbers = options.runtime();
-        VoterPromise promise =
-                new VoterPromise(numbers.voteWithheldNanos(), numbers.electionTicks() / 2);
-        if (!fresh) {
-            promise.renew(context.now());
-        }
-        return promise;
-    }
-
     private void restart(RaftNode raft, MembershipRules rules, AppliedState applied) {
         try (OrderedStore.View stored = storage.ordered().view()) {
             membership.load(stored);
+            view.onRestart(publication.ready(), isPromotedInLog(stored));
         }
         rules.reset(membership.members(), membership.removed());
         if (ConfStateCodec.decode(applied.confState())
@@ -266,6 +256,12 @@ public final class NodeRuntime implements AutoCloseable {
                 .equals(List.of(identity.memberId()))) {
             raft.campaign();
         }
+    }
+
+    private boolean isPromotedInLog(OrderedStore.View stored) {
+        Member self = membership.find(identity.memberId());
+        return (self == null || self.learner())
+                && StoredGroup.isPromotedInLog(stored, storage.log(), identity.memberId());
     }
 
     private void bootstrap(RaftNode raft) {
@@ -365,6 +361,7 @@ public final class NodeRuntime implements AutoCloseable {
         if (storage.log().metadata().isEmpty()) {
             storage.log().initialize(identity.encode());
         }
+        inherited.start(decision.fresh(), storage.log().hardState().commit());
         onMembers(membership.members());
         for (Member peer : decision.members()) {
             transport.addPeer(peer.id(), PeerDirectory.urls(peer));
@@ -577,6 +574,7 @@ public final class NodeRuntime implements AutoCloseable {
         publication.publish();
         foreign.poll();
         promotion.poll(apply::offer);
+        inherited.poll(apply::offer);
         removal.poll();
         disconnectRemovedPeers();
     }

@@ -21,6 +21,7 @@ final class PeerCallbacks implements PeerHandler {
     /** The parts that can be created only after the transport. */
     record Parts(
             ConsensusLoop consensus,
+            InheritedPromise inherited,
             MemberPublisher publication,
             PeerDirectory directory,
             MemberService members,
@@ -98,6 +99,7 @@ final class PeerCallbacks implements PeerHandler {
     @Override
     public void onPromise(long peer, int millis) {
         parts.consensus().setPeerPromise(peer, millis);
+        parts.inherited().onAnnounced(peer, millis);
     }
 
     @Override

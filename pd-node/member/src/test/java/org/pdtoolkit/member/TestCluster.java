@@ -28,6 +28,7 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.group.MemberChanges;
+import org.pdtoolkit.kv.machine.KvLimits;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.start.ColdStart;
@@ -74,9 +75,11 @@ final class TestCluster implements AutoCloseable {
                         1,
                         10,
                         true,
+                        true,
                         snapshotCount,
                         5,
                         REQUEST_BYTES_MAX,
+                        KvLimits.DEFAULT.txnOpsMax(),
                         CompactionPolicy.OFF,
                         CORRUPT_CHECK_MILLIS,
                         StoreBounds.NONE);
@@ -144,9 +147,11 @@ final class TestCluster implements AutoCloseable {
                 numbers.heartbeatTicks(),
                 electionTicks.getOrDefault(name, numbers.electionTicks()),
                 numbers.preVote(),
+                numbers.earlyCampaign(),
                 numbers.snapshotCount(),
                 numbers.catchUpEntries(),
                 numbers.requestBytesMax(),
+                numbers.txnOpsMax(),
                 numbers.compaction(),
                 numbers.corruptCheckMillis(),
                 numbers.store());

@@ -188,7 +188,7 @@ final class PlacementWiring implements Wiring {
                         node.threads().timer(),
                         counters,
                         tuning,
-                        channels),
+                        channels::to),
                 new AllocatorCalls(driver, driver),
                 new IdCalls(driver));
     }

@@ -5,7 +5,6 @@ import org.pdtoolkit.kv.AlarmControl;
 import org.pdtoolkit.kv.EtcdKv;
 import org.pdtoolkit.kv.Maintenance;
 import org.pdtoolkit.kv.group.Consensus;
-import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
 
 /**
@@ -49,12 +48,6 @@ public record EtcdBackend(
 
     /** Returns whether this member is a learner. */
     boolean learner() {
-        long self = consensus.memberId();
-        for (Member member : consensus.members()) {
-            if (member.id() == self) {
-                return member.learner();
-            }
-        }
-        return false;
+        return consensus.isLearner();
     }
 }

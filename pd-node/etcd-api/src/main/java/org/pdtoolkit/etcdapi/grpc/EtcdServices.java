@@ -55,7 +55,7 @@ public final class EtcdServices implements AutoCloseable {
         LeaderCalls toLeader =
                 new LeaderCalls(backend.consensus(), channels, timer, backend.requestTimeout());
         ForwardedCallInterceptor leaderOnly = new ForwardedCallInterceptor(backend.consensus());
-        LearnerInterceptor learner = new LearnerInterceptor(backend::learner);
+        LearnerInterceptor learner = new LearnerInterceptor(backend.consensus());
         ClientVersionInterceptor version = new ClientVersionInterceptor();
         EtcdAccess who = backend.access();
         passwords = who.passwords();

@@ -5,8 +5,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
@@ -24,31 +25,39 @@ final class LearnerInterceptor implements ServerInterceptor {
                     MaintenanceGrpc.getSnapshotMethod().getFullMethodName());
     private static final String RANGE = KVGrpc.getRangeMethod().getFullMethodName();
 
-    private final BooleanSupplier learner;
+    private final Consensus consensus;
 
-    LearnerInterceptor(BooleanSupplier learner) {
-        this.learner = learner;
+    LearnerInterceptor(Consensus consensus) {
+        this.consensus = consensus;
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
         String method = call.getMethodDescriptor().getFullMethodName();
-        if (!learner.getAsBoolean() || ALLOWED.contains(method)) {
+        boolean catchingUp = consensus.isCatchingUp();
+        if (!consensus.isLearner() || ALLOWED.contains(method)) {
             return next.startCall(call, metadata);
         }
+        // A restarted learner may have been promoted meanwhile. Clients retry after UNAVAILABLE,
+        // whereas the learner's error ends a watch for good.
+        Status refusal =
+                (catchingUp ? ErrorCatalogue.SERVER_NOT_STARTED : ErrorCatalogue.ETCD_LEARNER)
+                        .status();
         if (!method.equals(RANGE)) {
-            return EtcdErrors.refuse(call, ErrorCatalogue.ETCD_LEARNER.status());
+            return EtcdErrors.refuse(call, refusal);
         }
-        return new SerializableOnly<>(call, next.startCall(call, metadata));
+        return new SerializableOnly<>(call, refusal, next.startCall(call, metadata));
     }
 
     private static final class SerializableOnly<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, ?> call;
+        private final Status refusal;
         private boolean refused;
 
-        SerializableOnly(ServerCall<Q, ?> call, ServerCall.Listener<Q> service) {
+        SerializableOnly(ServerCall<Q, ?> call, Status refusal, ServerCall.Listener<Q> service) {
             super(service);
+            this.refusal = refusal;
             this.call = call;
         }
 
@@ -58,7 +67,7 @@ final class LearnerInterceptor implements ServerInterceptor {
                 super.onMessage(message);
             } else {
                 refused = true;
-                call.close(ErrorCatalogue.ETCD_LEARNER.status(), new Metadata());
+                call.close(refusal, new Metadata());
             }
         }
 

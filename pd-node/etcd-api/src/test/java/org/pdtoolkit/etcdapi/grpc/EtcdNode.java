@@ -20,6 +20,7 @@ import org.pdtoolkit.etcdapi.gateway.JsonGateway;
 import org.pdtoolkit.etcdapi.gateway.LocalServices;
 import org.pdtoolkit.kv.AuthControl;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.machine.KvLimits;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.ReconfigurationRules;
@@ -124,9 +125,11 @@ final class EtcdNode implements AutoCloseable {
                                 1,
                                 ELECTION_TICKS,
                                 true,
+                                true,
                                 10_000,
                                 5_000,
                                 REQUEST_BYTES_MAX,
+                                KvLimits.DEFAULT.txnOpsMax(),
                                 CompactionPolicy.OFF,
                                 0,
                                 StoreBounds.NONE),

@@ -146,6 +146,19 @@ class InterceptorsTest {
                         .getIsLearner());
     }
 
+    @Test
+    void aRestartedLearnerRefusesWithARetryableErrorUntilItKnowsItsRole() {
+        beLearner(true);
+        GROUP.catchingUp = true;
+        try {
+            String refused = "UNAVAILABLE: server not started";
+            assertEquals(refused, refusal(() -> kv.range(RANGE)));
+            assertEquals(refused, refusal(() -> kv.rangeStream(RANGE).hasNext()));
+        } finally {
+            GROUP.catchingUp = false;
+        }
+    }
+
     /** Calls the interceptor directly, because gRPC's client does not send non-ASCII metadata. */
     @Test
     void aClientVersionIsAnyUtf8() {

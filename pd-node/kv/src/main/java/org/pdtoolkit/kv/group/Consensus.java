@@ -68,6 +68,29 @@ public interface Consensus {
     /** Returns the members in id order. */
     List<Member> members();
 
+    /** Returns whether this member is a learner, as far as it knows. */
+    default boolean isLearner() {
+        for (Member member : members()) {
+            if (member.id() == memberId()) {
+                return member.learner();
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether this member has restarted, and has not caught up with a leader since. */
+    default boolean isCatchingUp() {
+        return false;
+    }
+
+    /**
+     * Returns false if a follower has reported to this leader that it has connections to too few
+     * voters to win an election. A follower notices a silent link only after some seconds.
+     */
+    default boolean reachesQuorum(long memberId) {
+        return true;
+    }
+
     /**
      * Returns whether a member responded to this leader within the last election timeout. Used to
      * choose the target of a leader transfer. Always true if activity is not tracked.

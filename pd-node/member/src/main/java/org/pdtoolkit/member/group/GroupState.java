@@ -27,6 +27,8 @@ public final class GroupState {
     private volatile long quorumDeadlineNanos = Long.MIN_VALUE;
     private volatile long diskDeadlineNanos = Long.MIN_VALUE;
     private volatile Set<Long> activePeers = Set.of();
+    private volatile boolean cutOff;
+    private final Set<Long> cutOffPeers = ConcurrentHashMap.newKeySet();
     private volatile long retainedLease;
     private volatile long leaderChanges;
     private volatile long committedIndex;
@@ -155,6 +157,28 @@ public final class GroupState {
 
     public void activePeers(Set<Long> active) {
         activePeers = active;
+    }
+
+    /** Returns whether this follower has connections to too few voters to win an election. */
+    public boolean isCutOff() {
+        return cutOff;
+    }
+
+    public void cutOff(boolean value) {
+        cutOff = value;
+    }
+
+    /** Returns whether a follower's latest response to this leader said that it is cut off. */
+    public boolean isPeerCutOff(long peer) {
+        return cutOffPeers.contains(peer);
+    }
+
+    public void peerCutOff(long peer, boolean value) {
+        if (value) {
+            cutOffPeers.add(peer);
+        } else {
+            cutOffPeers.remove(peer);
+        }
     }
 
     /** Returns this member's history. The instance changes only when its value does. */

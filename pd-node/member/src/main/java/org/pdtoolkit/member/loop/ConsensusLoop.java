@@ -1,9 +1,7 @@
 package org.pdtoolkit.member.loop;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -52,9 +50,6 @@ public final class ConsensusLoop implements Worker {
     private static final int DRAIN_MAX = 1_024;
     private static final int FORWARDED_MAX = 1_024;
 
-    /** Percentage of the leader's log that a learner must have to be promoted, as in etcd. */
-    private static final int READY_PERCENT = 90;
-
     private static final Runnable WAKE = () -> {};
 
     private final NodeContext context;
@@ -76,9 +71,9 @@ public final class ConsensusLoop implements Worker {
     private final ProposalQueue proposals;
     private final ForwardedProposals forwarded;
     private final ReadRounds reads;
+    private final FollowerProgress followers;
     private final HistoryProposal history;
 
-    private final Map<Long, Long> lastActive = new HashMap<>();
     private final Set<CompletableFuture<Void>> transfers = ConcurrentHashMap.newKeySet();
     private volatile boolean running = true;
     private volatile Runnable onElection = () -> {};
@@ -134,6 +129,7 @@ public final class ConsensusLoop implements Worker {
         this.rules = rules;
         this.proposals = new ProposalQueue(raft, rules, MAILBOX_MAX, state, apply);
         this.forwarded = new ForwardedProposals(context, raft, proposals, FORWARDED_MAX);
+        this.followers = new FollowerProgress(context, raft, state);
         this.reads = new ReadRounds(context, raft);
         this.history = new HistoryProposal(state, log, apply.history().proposalIndex());
         this.fence =
@@ -179,7 +175,7 @@ public final class ConsensusLoop implements Worker {
      */
     public CompletableFuture<Void> caughtUp(long learner) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
-        if (!mailbox.offer(() -> checkCaughtUp(learner, answer))) {
+        if (!mailbox.offer(() -> followers.checkCaughtUp(learner, answer))) {
             answer.completeExceptionally(new KvException(KvError.TOO_MANY_REQUESTS));
         }
         return answer;
@@ -319,7 +315,7 @@ public final class ConsensusLoop implements Worker {
             if (state.leadingTerm() == raft.term()) {
                 openFence(); // A rejected removal of this member leaves the fence closed.
             }
-            publishActivity();
+            followers.publishActivity();
             long now = context.now();
             if (state.diskDeadlineNanos() - now < options.diskFenceNanos() / 2) {
                 persist(HardState.EMPTY, List.of(), true);
@@ -432,6 +428,8 @@ public final class ConsensusLoop implements Worker {
             done.completeExceptionally(new KvException(KvError.NOT_LEADER));
         } else if (target == raft.id()) {
             done.complete(null);
+        } else if (state.isPeerCutOff(target)) {
+            done.completeExceptionally(new KvException(KvError.BAD_TRANSFEREE));
         } else {
             raft.transferLeader(target);
             // Check for 0 separately: transferee() also returns 0 when no transfer is in progress.
@@ -450,24 +448,6 @@ public final class ConsensusLoop implements Worker {
 
     private void closeFence() {
         state.quorumDeadlineNanos(Long.MIN_VALUE);
-    }
-
-    private void checkCaughtUp(long learner, CompletableFuture<Void> answer) {
-        long match = -1;
-        long own = 0;
-        for (Status.PeerProgress peer : raft.status().progress()) {
-            match = peer.id() == learner ? peer.match() : match;
-            own = peer.id() == raft.id() ? peer.match() : own;
-        }
-        if (raft.role() != Role.LEADER) {
-            answer.completeExceptionally(new KvException(KvError.NOT_LEADER));
-        } else if (match < 0) {
-            answer.completeExceptionally(new KvException(KvError.MEMBER_NOT_FOUND));
-        } else if (match * 100 < own * READY_PERCENT) {
-            answer.completeExceptionally(new KvException(KvError.LEARNER_NOT_READY));
-        } else {
-            answer.complete(null);
-        }
     }
 
     private void handle(Ready ready) {
@@ -557,22 +537,6 @@ public final class ConsensusLoop implements Worker {
         }
         transport.flush();
         return late;
-    }
-
-    /**
-     * Publishes the peers that were active within the last election timeout. Keeps its own
-     * timestamps, because the Raft core resets its recentActive flags at every quorum check.
-     */
-    private void publishActivity() {
-        long now = context.now();
-        for (Status.PeerProgress peer : raft.status().progress()) {
-            if (peer.recentActive()) {
-                lastActive.put(peer.id(), now);
-            }
-        }
-        long timeout = options.electionTimeoutMillis() * 1_000_000L;
-        lastActive.values().removeIf(seen -> now - seen > timeout);
-        state.activePeers(Set.copyOf(lastActive.keySet()));
     }
 
     private void persist(HardState hardState, List<Entry> entries, boolean force) {
@@ -673,14 +637,8 @@ public final class ConsensusLoop implements Worker {
 
     /** Transfers leadership from this removed leader to the active voter with the longest log. */
     private void leave() {
-        Status.PeerProgress heir = null;
-        for (Status.PeerProgress peer : raft.status().progress()) {
-            if (!peer.learner()
-                    && peer.recentActive()
-                    && (heir == null || peer.match() > heir.match())) {
-                heir = peer;
-            }
-        }
+
+        Status.PeerProgress heir = followers.heir();
         if (heir == null) {
             endTerm();
             return;

@@ -55,6 +55,7 @@ final class ElectionTimer {
     void tick() {
         promise.stopExtendingUnless(raft.leader(), raft.term());
         failover.tick();
+        state.cutOff(raft.role() == Role.FOLLOWER && raft.isPromotable() && !isQuorumConnected());
         if (raft.role() == Role.LEADER ? waitsForQuorum() : waitsForLeader()) {
             raft.tickHeartbeatOnly();
         } else {
@@ -67,6 +68,9 @@ final class ElectionTimer {
      * until the promise has expired. {@link FastFailover} campaigns then if the leader is gone.
      */
     private boolean waitsForLeader() {
+        if (promise.isInherited(context.now())) {
+            return true; // A candidate votes for itself.
+        }
         return raft.leader() != 0
                 && ((promise.silentTicks() < graceTicks && !failover.isLeaderGone())
                         || !promise.isExpired(context.now()));
@@ -86,7 +90,11 @@ final class ElectionTimer {
     private boolean isQuorumConnected() {
         List<Long> voters = raft.status().confState().voters();
         return voters.stream()
-                        .filter(id -> id == raft.id() || transport.connectedMillis(id) >= 0)
+                        .filter(
+                                id ->
+                                        id == raft.id()
+                                                || id == raft.leader()
+                                                || transport.connectedMillis(id) >= 0)
                         .count()
                 > voters.size() / 2;
     }

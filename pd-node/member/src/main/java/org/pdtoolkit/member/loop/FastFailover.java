@@ -75,7 +75,7 @@ public final class FastFailover {
 
     void tick() {
         probe.tick();
-        if (restarted) {
+        if (restarted && !promise.isInherited(context.now())) {
             // If all members have restarted, no leader will come. A working leader has half an
             // election timeout to connect.
             restarted = false;

@@ -28,6 +28,11 @@ final class FenceHeartbeats {
 
     private static final byte MARKER = 'F';
 
+    /**
+     * The rejectHint of a response from a voter that reaches no quorum. Earlier versions ignore it.
+     */
+    private static final long CUT_OFF = 1;
+
     private final NodeContext context;
     private final long self;
     private final GroupState state;
@@ -40,6 +45,11 @@ final class FenceHeartbeats {
 
     /** The send time of the latest heartbeat that each voter acknowledged in {@link #term}. */
     private final Map<Long, Long> acknowledged = new HashMap<>();
+
+    /** When {@link #fenceNanos} last grew, and its smallest value until then. */
+    private long grownNanos = Long.MIN_VALUE;
+
+    private long earlierFenceNanos = Long.MAX_VALUE;
 
     private long term;
     private ConfState members = ConfState.EMPTY;
@@ -72,11 +82,34 @@ final class FenceHeartbeats {
     }
 
     synchronized void setPromise(long peer, int millis) {
+        long before = fenceNanos();
         promises.put(peer, millis);
+        noteGrowth(before);
     }
 
     synchronized void forgetPromise(long peer) {
+        long before = fenceNanos();
         promises.remove(peer);
+        noteGrowth(before);
+    }
+
+    private void noteGrowth(long before) {
+        if (fenceNanos() > before) {
+            grownNanos = context.now();
+            earlierFenceNanos = Math.min(earlierFenceNanos, before);
+        }
+    }
+
+    /**
+     * Returns the deadline for a heartbeat that a quorum acknowledged. A longer promise counts only
+     * for later heartbeats, because the voter's previous process may have acknowledged the earlier
+     * ones.
+     */
+    private long deadlineAfter(long sentNanos) {
+        return sentNanos
+                + (sentNanos > grownNanos
+                        ? fenceNanos()
+                        : Math.min(fenceNanos(), earlierFenceNanos));
     }
 
     /**
@@ -88,7 +121,7 @@ final class FenceHeartbeats {
         term = leaderTerm;
         acknowledged.clear();
         setMembers(current);
-        state.quorumDeadlineNanos(isOnlyVoter() ? Long.MAX_VALUE : confirmedNanos + fenceNanos());
+        state.quorumDeadlineNanos(isOnlyVoter() ? Long.MAX_VALUE : deadlineAfter(confirmedNanos));
     }
 
     /** Applies a membership change. Call on the consensus thread, before it proposes the next. */
@@ -126,7 +159,7 @@ final class FenceHeartbeats {
         }
         byte[] sent = ByteBuffer.allocate(CONTEXT_BYTES).put(MARKER).putLong(now).array();
         for (long voter : otherVoters) {
-            transport.sendNow(message(MessageType.HEARTBEAT, voter, term, sent));
+            transport.sendNow(message(MessageType.HEARTBEAT, voter, term, sent).build());
         }
     }
 
@@ -152,15 +185,17 @@ final class FenceHeartbeats {
         }
         transport.sendNow(
                 message(
-                        MessageType.HEARTBEAT_RESP,
-                        message.from(),
-                        message.term(),
-                        message.context()));
+                                MessageType.HEARTBEAT_RESP,
+                                message.from(),
+                                message.term(),
+                                message.context())
+                        .rejectHint(state.isCutOff() ? CUT_OFF : 0)
+                        .build());
         return true;
     }
 
-    private Message message(MessageType type, long to, long inTerm, byte[] sent) {
-        return Message.builder(type).from(self).to(to).term(inTerm).context(sent).build();
+    private Message.Builder message(MessageType type, long to, long inTerm, byte[] sent) {
+        return Message.builder(type).from(self).to(to).term(inTerm).context(sent);
     }
 
     private synchronized void onResponse(Message response) {
@@ -170,13 +205,14 @@ final class FenceHeartbeats {
                 || sentNanos > context.now()) {
             return;
         }
+        state.peerCutOff(response.from(), response.rejectHint() == CUT_OFF);
         acknowledged.merge(response.from(), sentNanos, Math::max);
         long confirmed = Math.min(confirmedBy(members.voters()), sentNanos);
         if (!members.votersOutgoing().isEmpty()) {
             confirmed = Math.min(confirmed, confirmedBy(members.votersOutgoing()));
         }
         if (confirmed != Long.MIN_VALUE) {
-            state.extendQuorumDeadline(term, confirmed + fenceNanos());
+            state.extendQuorumDeadline(term, deadlineAfter(confirmed));
         }
     }
 

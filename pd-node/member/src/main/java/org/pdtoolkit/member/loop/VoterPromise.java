@@ -32,6 +32,9 @@ public final class VoterPromise {
     private long ticks;
     private boolean renew;
 
+    /** When the promise of the previous process ends. */
+    private long inheritedNanos = Long.MIN_VALUE;
+
     /** The leader whose heartbeats may {@link #extend} the promise, or 0, and its term. */
     private long leader;
 
@@ -58,6 +61,15 @@ public final class VoterPromise {
         renew = true;
         ticks = 0;
         withheld.clear();
+    }
+
+    /** Sets the end of the previous process's promise. May be called on any thread. */
+    public synchronized void inherit(long endNanos) {
+        inheritedNanos = endNanos;
+    }
+
+    synchronized boolean isInherited(long nowNanos) {
+        return nowNanos < inheritedNanos;
     }
 
     /** Renews the promise after the Raft core has accepted a message from its leader. */
@@ -120,7 +132,7 @@ public final class VoterPromise {
      * that, because a minimum number of ticks must also pass.
      */
     synchronized long endNanos() {
-        return heardNanos + timeoutNanos;
+        return Math.max(heardNanos + timeoutNanos, inheritedNanos);
     }
 
     synchronized long silentMillis(long nowNanos) {
@@ -129,6 +141,9 @@ public final class VoterPromise {
 
     /** Returns whether this voter may vote. If so, {@link #extend} fails from now on. */
     synchronized boolean isExpired(long nowNanos) {
+        if (isInherited(nowNanos)) {
+            return false;
+        }
         boolean expired =
                 !renew || (nowNanos - heardNanos >= timeoutNanos && ticks >= timeoutTicks);
         if (expired) {

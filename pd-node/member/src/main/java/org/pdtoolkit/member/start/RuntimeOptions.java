@@ -1,7 +1,5 @@
 package org.pdtoolkit.member.start;
 
-import org.pdtoolkit.kv.machine.KvLimits;
-
 /**
  * Timing and size settings of a member.
  *
@@ -31,32 +29,8 @@ public record RuntimeOptions(
         long corruptCheckMillis,
         StoreBounds store) {
 
-    /** Creates options with etcd's default limit for transactions, and no early campaign. */
-    public RuntimeOptions(
-            int tickMillis,
-            int heartbeatTicks,
-            int electionTicks,
-            boolean preVote,
-            long snapshotCount,
-            long catchUpEntries,
-            int requestBytesMax,
-            CompactionPolicy compaction,
-            long corruptCheckMillis,
-            StoreBounds store) {
-        this(
-                tickMillis,
-                heartbeatTicks,
-                electionTicks,
-                preVote,
-                false,
-                snapshotCount,
-                catchUpEntries,
-                requestBytesMax,
-                KvLimits.DEFAULT.txnOpsMax(),
-                compaction,
-                corruptCheckMillis,
-                store);
-    }
+    /** The part of its no-vote period that a member announces. The rest covers clock drift. */
+    public static final int ANNOUNCED_PERCENT = 95;
 
     /** Returns the request timeout: 5 s plus two election timeouts, as in etcd. */
     public long requestTimeoutMillis() {
@@ -82,7 +56,7 @@ public record RuntimeOptions(
      * will not vote for another candidate for at least this long.
      */
     public int promiseMillis() {
-        return (int) (voteWithheldNanos() / 1_000_000L * 95 / 100);
+        return (int) (voteWithheldNanos() / 1_000_000L * ANNOUNCED_PERCENT / 100);
     }
 
     /**

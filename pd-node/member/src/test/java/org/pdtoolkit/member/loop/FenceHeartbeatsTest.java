@@ -31,7 +31,7 @@ class FenceHeartbeatsTest {
     private final FenceHeartbeats fence =
             new FenceHeartbeats(
                     new NodeContext(
-                            new RuntimeOptions(100, 1, 10, true, 0, 0, 0, null, 0, null),
+                            new RuntimeOptions(100, 1, 10, true, true, 0, 0, 0, 0, null, 0, null),
                             stub(Environment.class, arguments -> now),
                             null,
                             null,
@@ -78,6 +78,21 @@ class FenceHeartbeatsTest {
                         .context(heartbeat.context())
                         .build(),
                 true);
+    }
+
+    @Test
+    void aLongerPromiseCountsOnlyForLaterHeartbeats() {
+        fence.setPromise(2, 100);
+        lead(voters(1L, 2L, 3L, 4L, 5L));
+        Message earlier = heartbeatAt(100);
+        acknowledge(earlier, 2, TERM);
+        fence.setPromise(2, 5_000);
+        acknowledge(earlier, 3, TERM);
+        assertEquals(100 + 100_000_000, state.quorumDeadlineNanos());
+        Message later = heartbeatAt(200);
+        acknowledge(later, 2, TERM);
+        acknowledge(later, 3, TERM);
+        assertEquals(200 + FENCE, state.quorumDeadlineNanos());
     }
 
     @Test

@@ -15,7 +15,6 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.group.Consensus;
-import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.errors.KvErrorMapping;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
@@ -71,7 +70,7 @@ public final class HealthChecks {
                     done(alarms.get().contains(CORRUPT), "alarm activated: " + CORRUPT);
             case SERIALIZABLE_READ -> read(PROBE.asSerializable());
             case LINEARIZABLE_READ -> read(PROBE);
-            case NON_LEARNER -> done(learner(), "not supported for learner");
+            case NON_LEARNER -> done(consensus.isLearner(), "not supported for learner");
         };
     }
 
@@ -111,12 +110,6 @@ public final class HealthChecks {
                 .handle(
                         (found, failure) ->
                                 failure == null ? Optional.empty() : Optional.of(text(failure)));
-    }
-
-    private boolean learner() {
-        return consensus.members().stream()
-                .filter(member -> member.id() == consensus.memberId())
-                .anyMatch(Member::learner);
     }
 
     private static CompletionStage<Optional<String>> done(boolean failed, String reason) {

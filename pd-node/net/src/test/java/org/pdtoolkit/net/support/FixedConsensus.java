@@ -17,6 +17,13 @@ public final class FixedConsensus implements Consensus {
                             List.of("http://127.0.0.1:2389"),
                             false));
 
+    public volatile boolean catchingUp;
+
+    @Override
+    public boolean isCatchingUp() {
+        return catchingUp;
+    }
+
     @Override
     public long memberId() {
         return -1;

@@ -112,7 +112,7 @@ class LongScanTest {
                         timer,
                         new TsoCounters(),
                         new TsoCalls.Tuning(fastPath, true),
-                        new MemberChannels(Optional.empty()));
+                        new MemberChannels(Optional.empty())::to);
         services =
                 new PdServices(
                         placement, placement, 1, List.of(regions, timestamps), Optional.empty());

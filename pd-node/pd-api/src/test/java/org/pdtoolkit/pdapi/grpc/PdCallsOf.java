@@ -54,7 +54,7 @@ public final class PdCallsOf {
                                 timer,
                                 counters,
                                 new TsoCalls.Tuning(true, true),
-                                new MemberChannels(Optional.empty())),
+                                new MemberChannels(Optional.empty())::to),
                         new AllocatorCalls(placement, placement),
                         new IdCalls(placement),
                         new BootstrapCalls(

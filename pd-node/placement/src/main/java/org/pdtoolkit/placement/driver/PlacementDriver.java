@@ -416,7 +416,9 @@ public final class PlacementDriver
                                 PlacementError.STORE,
                                 "cannot transfer leadership: member "
                                         + memberName
-                                        + " is a learner or is not responding");
+                                        + (consensus.reachesQuorum(target.get().id())
+                                                ? " is a learner or is not responding"
+                                                : " cannot reach a quorum of voters"));
                     }
                     return current.election.transferTo(target.get().id(), "transfer requested");
                 });

@@ -21,7 +21,8 @@ import org.pdtoolkit.placement.keys.KeyPath;
  *
  * <p>In PD the preferred follower requests the transfer. Here the Raft leader initiates it, because
  * the leader must stop serving first (ADR 0002). The target must be a started, responsive voter
- * with a strictly higher priority. After a failed transfer the checks back off.
+ * that reaches a quorum, with a strictly higher priority. After a failed transfer the checks back
+ * off.
  *
  * <p>Not thread-safe; use only on the "cluster" thread.
  */
@@ -30,6 +31,12 @@ public final class LeaderPriorities {
 
     /** Number of checks skipped after a failed transfer. */
     private static final int CHECKS_SKIPPED_AFTER_FAILURE = 10;
+
+    /** Longer than a member takes to notice that a connection to a peer has gone silent. */
+    private static final long CONFIRMATION_NANOS = 5_000 * NANOS_PER_MILLI;
+
+    /** Up to this many voters, the leader and any voter that responds to it are a quorum. */
+    private static final int VOTERS_WITHOUT_CONFIRMATION = 3;
 
     private final OwnerThreadKv kv;
     private final Consensus consensus;
@@ -42,6 +49,9 @@ public final class LeaderPriorities {
 
     private long nextCheckNanos;
     private boolean checking;
+
+    /** The member that the previous check chose but did not transfer to, or 0. */
+    private long unconfirmed;
 
     public LeaderPriorities(
             OwnerThreadKv kv,
@@ -69,12 +79,14 @@ public final class LeaderPriorities {
             return;
         }
         nextCheckNanos = now + checkNanos;
+        long previous = unconfirmed;
+        unconfirmed = 0;
         if (consensus.leading() && consensus.members().size() > 1) {
-            check();
+            check(previous);
         }
     }
 
-    private void check() {
+    private void check(long previous) {
         checking = true;
         List<Member> members = consensus.members();
         List<Op> reads =
@@ -92,12 +104,12 @@ public final class LeaderPriorities {
                                 new PlacementEvent.StoreRetry(
                                         "reading leader priorities", error.getMessage()));
                     } else if (consensus.leading()) {
-                        transferToBest(members, result.responses());
+                        transferToBest(members, result.responses(), previous);
                     }
                 });
     }
 
-    private void transferToBest(List<Member> members, List<OpResult> reads) {
+    private void transferToBest(List<Member> members, List<OpResult> reads, long previous) {
         Member best = null;
         int bestPriority = 0;
         int own = 0;
@@ -112,6 +124,13 @@ public final class LeaderPriorities {
             }
         }
         if (best == null || bestPriority <= own) {
+            return;
+        }
+        long voters = members.stream().filter(member -> !member.learner()).count();
+        if (voters > VOTERS_WITHOUT_CONFIRMATION && best.id() != previous) {
+            // A transfer to a member that has just lost its quorum would cost two elections.
+            unconfirmed = best.id();
+            nextCheckNanos = time.monotonicNanos() + CONFIRMATION_NANOS;
             return;
         }
         String reason = "leader priority " + bestPriority + " is higher than " + own;

@@ -15,11 +15,15 @@ public final class Successors {
         this.consensus = consensus;
     }
 
-    /** Returns whether a member can become leader: a voter that has started and is responsive. */
+    /**
+     * Returns whether a member can become leader: a voter that has started, is responsive and
+     * reaches a quorum.
+     */
     public boolean electable(Member member) {
         return !member.learner()
                 && !member.name().isEmpty()
-                && consensus.recentlyActive(member.id());
+                && consensus.recentlyActive(member.id())
+                && consensus.reachesQuorum(member.id());
     }
 
     /** Returns the next electable member in id order, wrapping around, or null if there is none. */

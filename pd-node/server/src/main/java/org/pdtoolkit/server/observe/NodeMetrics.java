@@ -37,7 +37,7 @@ public final class NodeMetrics {
                 .gauge(
                         "etcd_server_is_learner",
                         "1 if this member is a learner, 0 otherwise.",
-                        () -> one(isLearner(consensus)))
+                        () -> one(consensus.isLearner()))
                 .counter(
                         "etcd_server_leader_changes_seen_total",
                         "The number of leader changes seen.",
@@ -227,11 +227,6 @@ public final class NodeMetrics {
                 "Unix time at which the certificate of a TLS port, or one of its issuers, expires.",
                 Map.of("port", port),
                 () -> (double) expiry.get().getEpochSecond());
-    }
-
-    private static boolean isLearner(Consensus consensus) {
-        return consensus.members().stream()
-                .anyMatch(member -> member.id() == consensus.memberId() && member.learner());
     }
 
     private static double members(Consensus consensus) {

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
@@ -129,6 +130,9 @@ abstract class Client {
     /** Returns whether a request with this failure may have taken effect, or may still do so. */
     protected final boolean outcomeUnknown(Throwable failure) {
         if (failure instanceof KvException refused) {
+            if (refused.error() == KvError.NO_SPACE) {
+                world.count("op.refused by the quota");
+            }
             return refused.error().outcomeUnknown();
         }
         if (failure instanceof PlacementException refused) {

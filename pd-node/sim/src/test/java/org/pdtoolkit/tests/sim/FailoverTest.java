@@ -32,7 +32,8 @@ import org.pdtoolkit.placement.keys.KeyPath;
 @Tag("slow")
 class FailoverTest {
     private static final int SEEDS = 60;
-    private static final long TICK = SimulationOptions.TICK_MILLIS * World.MILLI;
+    private static final MemberSettings SETTINGS = MemberSettings.withTick(50);
+    private static final long TICK = SETTINGS.tickMillis() * World.MILLI;
     private static final long PATIENCE = 20 * World.SECOND;
 
     @BeforeAll
@@ -44,6 +45,7 @@ class FailoverTest {
     static final class Cluster {
         final World world;
         final Network network;
+        final Invariants invariants;
         final List<Node> nodes = new ArrayList<>();
 
         /** The member that most recently served timestamps, and when it started serving. */
@@ -60,17 +62,21 @@ class FailoverTest {
         private long longestGap;
 
         Cluster(long seed, int size) {
+            this(seed, size, SETTINGS);
+        }
+
+        Cluster(long seed, int size, MemberSettings settings) {
             world = new World(seed);
             SimulationOptions options =
                     new SimulationOptions(
                             size,
                             new ReconfigurationRules(true, 1),
-                            false,
+                            SettingsPlan.fixed(world, settings),
                             1_000,
                             50,
                             false,
                             Mutation.NONE);
-            Invariants invariants =
+            invariants =
                     new Invariants(world, new MemberHistory(world, size), !options.compaction());
             network = new Network(world, invariants);
             for (int i = 1; i <= size; i++) {
@@ -107,6 +113,11 @@ class FailoverTest {
 
         Node leader() {
             return nodes.stream().filter(Node::serving).findFirst().orElseThrow();
+        }
+
+        void separate(Node one, Node other, long nanos) {
+            network.cut(one, other, nanos);
+            network.cut(other, one, nanos);
         }
 
         void await(BooleanSupplier condition) {
@@ -179,7 +190,7 @@ class FailoverTest {
         for (int i = 0; i < SEEDS; i++) {
             Cluster cluster = new Cluster(i + 1, 3);
             cluster.nodes.forEach(Node::kill);
-            cluster.nodes.forEach(FailoverTest::startWithEarlyCampaign);
+            cluster.nodes.forEach(Node::start);
             long begin = cluster.world.now();
             cluster.await(() -> cluster.nodes.stream().anyMatch(Node::serving));
             ticks[i] = (double) (cluster.world.now() - begin) / TICK;
@@ -195,20 +206,24 @@ class FailoverTest {
             Node restarted = follower(cluster);
             cluster.longestGap = 0;
             restarted.kill();
-            startWithEarlyCampaign(restarted);
+            restarted.start();
             cluster.world.runFor(30 * TICK);
             assertTrue(cluster.longestGap <= TICK, "seed " + seed);
         }
     }
 
-    private static void startWithEarlyCampaign(Node node) {
-        node.earlyCampaign = true;
-        node.start();
+    @Test
+    void aLeaderThatResumesRevokesNoLeaseThatItsSuccessorRenewed() {
+        for (long seed = 1; seed <= SEEDS / 3; seed++) {
+            new PausedLeaders(seed).run();
+        }
     }
 
     @Test
-    void aLeaderThatResumesRevokesNoLeaseThatItsSuccessorRenewed() {
-        new PausedLeaders(PatchedBug.LEASE_ENDED_BY_AN_EARLIER_TERM.firstSeed()).run();
+    void aRemovedLeaderVotesUntilTheOthersKnowOfItsRemoval() {
+        for (long seed = 1; seed <= SEEDS / 3; seed++) {
+            new LeaderRemoval(seed).run();
+        }
     }
 
     @Test
@@ -335,6 +350,29 @@ class FailoverTest {
         assertTrue(reads.get(0).isDone() && !reads.get(0).isCompletedExceptionally());
     }
 
+    /** The member notices the partition at once, or only after its priority was first checked. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5, 7})
+    void aPreferredMemberWithoutAQuorumCausesNoElection(int size) {
+        for (long seed = 1; seed <= 4; seed++) {
+            Cluster cluster = new Cluster(seed, size);
+            Node leader = cluster.leader();
+            Node preferred = follower(cluster);
+            long term = leader.runtime().consensus().term();
+            leader.arrive(() -> leader.driver().setLeaderPriority(preferred.name, 5));
+            cluster.world.runFor(seed % 2 * 6 * World.SECOND);
+            cluster.nodes.stream()
+                    .filter(node -> node != leader)
+                    .forEach(node -> cluster.separate(preferred, node, 21 * World.SECOND));
+            cluster.world.runFor(World.SECOND);
+            leader.arrive(() -> leader.driver().transferLeader(preferred.name));
+            leader.arrive(() -> leader.runtime().consensus().transferLeader(preferred.memberId()));
+            cluster.world.runFor(19 * World.SECOND);
+            assertEquals(term, cluster.leader().runtime().consensus().term(), "seed " + seed);
+            cluster.await(preferred::serving);
+        }
+    }
+
     @Test
     void aLeaderWaitsForPausedFollowers() {
         assertKeepsItsLeader(
@@ -434,7 +472,7 @@ class FailoverTest {
     }
 
     /** Returns the same follower every time, so that the leader keeps its quorum. */
-    private static Node follower(Cluster cluster) {
+    static Node follower(Cluster cluster) {
         Node leader = cluster.leader();
         return cluster.nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
     }

@@ -60,8 +60,12 @@ final class Faults {
     }
 
     private void again() {
+        // With long timeouts, a fast pace would leave no time to elect a leader.
+        long timeout = nodes.get(0).settings.electionTimeout().toNanos();
         world.at(
-                world.between(World.MILLI, paceMax),
+                world.between(
+                        World.MILLI,
+                        timeout > World.SECOND ? Math.max(paceMax, 2 * timeout) : paceMax),
                 "fault",
                 () -> {
                     if (!over) {
@@ -100,7 +104,11 @@ final class Faults {
 
     private void injectFault() {
         Node node = victim();
-        switch (world.random.nextInt(20)) {
+        if (node.options.settings().isChanging() && node.serving() && world.chance(0.3)) {
+            rollingRestart(node);
+            return;
+        }
+        switch (world.random.nextInt(21)) {
             case 0, 1 -> {
                 node.kill();
                 restartLater(node);
@@ -129,6 +137,7 @@ final class Faults {
             case 15 -> diskError(node);
             case 16, 17 -> transfer(node);
             case 18 -> priority(node);
+            case 19 -> rollingRestart(node);
             default -> damage(node);
         }
     }
@@ -149,13 +158,37 @@ final class Faults {
         }
     }
 
+    /** Changes the settings, and restarts all members in quick succession. */
+    private void rollingRestart(Node last) {
+        world.count("fault.rolling restart");
+        last.options.settings().change();
+        long timeout = last.settings.electionTimeout().toNanos();
+        if (world.chance(0.6)) {
+            isolate(last, timeout);
+        }
+        for (Node node : nodes) {
+            world.at(
+                    node == last ? timeout : world.logUniform(World.MILLI, timeout),
+                    "rolling restart",
+                    () -> {
+                        if (!over && node.isRunning()) {
+                            node.kill();
+                            node.start();
+                        }
+                    });
+        }
+    }
+
     private long someTime() {
         return world.logUniform(50 * World.MILLI, 8 * World.SECOND);
     }
 
     private void isolate(Node node) {
+        isolate(node, someTime());
+    }
+
+    private void isolate(Node node, long time) {
         world.count("fault.isolated");
-        long time = someTime();
         boolean in = world.chance(0.7);
         boolean out = !in || world.chance(0.7);
         for (Node other : nodes) {

@@ -216,6 +216,11 @@ final class Forwarding {
         }
 
         @Override
+        public boolean reachesQuorum(long memberId) {
+            return inner.reachesQuorum(memberId);
+        }
+
+        @Override
         public CompletableFuture<Void> transferLeader(long target) {
             return inner.transferLeader(target);
         }

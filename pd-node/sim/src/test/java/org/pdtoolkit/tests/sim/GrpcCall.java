@@ -1,13 +1,21 @@
 package org.pdtoolkit.tests.sim;
 
 import com.google.protobuf.Message;
+import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.PdServices;
+import org.pdtoolkit.placement.driver.PlacementDriver;
 
 /**
  * One gRPC call to a production handler, without a transport. The handler runs on the caller's
@@ -19,10 +27,28 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
     private final CompletableFuture<Status> closed = new CompletableFuture<>();
     private final Listener<Q> handler;
 
-    GrpcCall(ServerMethodDefinition<Q, A> definition, Consumer<Object> responses) {
+    GrpcCall(
+            ServerMethodDefinition<Q, A> definition,
+            Metadata metadata,
+            Consumer<Object> responses) {
         this.method = definition.getMethodDescriptor();
         this.responses = responses;
-        this.handler = definition.getServerCallHandler().startCall(this, new Metadata());
+        this.handler = definition.getServerCallHandler().startCall(this, metadata);
+    }
+
+    /** Returns the handlers of a member by the full names of their methods. */
+    static Map<String, ServerMethodDefinition<?, ?>> methodsOf(
+            PlacementDriver driver, long memberId, List<PdCalls> calls) {
+        Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+        // Closing affects only the channels for forwarding, which no simulated client requests.
+        try (PdServices all = new PdServices(driver, driver, memberId, calls, Optional.empty())) {
+            for (BindableService service : all.services()) {
+                for (ServerMethodDefinition<?, ?> method : service.bindService().getMethods()) {
+                    methods.put(method.getMethodDescriptor().getFullMethodName(), method);
+                }
+            }
+        }
+        return methods;
     }
 
     void send(Message request) {

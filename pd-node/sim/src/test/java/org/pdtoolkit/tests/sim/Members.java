@@ -50,7 +50,8 @@ final class Members implements ServerProcess.Observer {
                 new SimulationOptions(
                         world.chance(0.25) ? 1 : 3,
                         new ReconfigurationRules(true, 1),
-                        false,
+                        SettingsPlan.random(
+                                world, drawn -> drawn.with(MemberSettings.NO_QUOTA, false)),
                         world.logUniform(30, 2_000),
                         world.between(1, 50),
                         false,
@@ -82,7 +83,7 @@ final class Members implements ServerProcess.Observer {
         String name = options.nameOf(nodes.size() + 1);
         Node node = new Node(world, network, observer, options, ++numbers, name, coldStart);
         node.placementTickNanos = TICK_MILLIS * World.MILLI;
-        node.raftTickMillis = TICK_MILLIS;
+
         node.wiring = () -> processes.put(node, new ServerProcess(world, node, this));
         nodes.add(node);
         return node;
@@ -161,6 +162,7 @@ final class Members implements ServerProcess.Observer {
             node.disk().failAt(Integer.MAX_VALUE);
             node.disk().losePowerAt(Integer.MAX_VALUE);
         }
+        options.settings().settle(nodes);
     }
 
     /** Destroys all members and builds new ones from a snapshot. They wait for {@link #start}. */

@@ -100,6 +100,10 @@ final class Network {
         return cut.containsKey(link(from, to));
     }
 
+    boolean isConnected(Node from, long peer) {
+        return ports.get(from).connectedMillis(peer) >= 0;
+    }
+
     long delay() {
         return late > 0 && world.chance(late)
                 ? world.logUniform(DELAY_MIN, LATE_MAX)
@@ -233,11 +237,13 @@ final class Network {
             if (reply.refusal() == null && admits(to) && !to.handler.isMember(memberId)) {
                 other.addPeer(memberId, self.handler.ownUrls().stream().map(URI::create).toList());
             }
+            int promiseMillis = to.handler.promiseMillis();
             String url = SimulationOptions.peerUrlOf(to.address);
             self.enter(
                     life,
                     () -> {
                         if (Handshake.onReply(self.handler, peer, url, peerPublished, reply)) {
+                            self.handler.onPromise(peer, promiseMillis);
                             links.put(peer, link);
                             redialAt.remove(peer);
                         } else {

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.pdtoolkit.kv.Identity;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.disk.StorageChoice;
@@ -19,7 +20,6 @@ import org.pdtoolkit.member.peer.PeerNetwork;
 import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.placement.AllocatorPeers;
 import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 import org.pdtoolkit.storage.Storage;
@@ -78,7 +78,7 @@ final class Node {
     private String exitCause;
     private SimulatedDisk disk = new SimulatedDisk();
     private NodeRuntime runtime;
-    private PlacementDriver driver;
+    private PlacementProcess placement;
     private int life;
     private long startedAt;
     private boolean running;
@@ -93,10 +93,8 @@ final class Node {
     /** Adds services to each new process, before its PD leader election starts. */
     Runnable wiring = () -> {};
 
-    int raftTickMillis = SimulationOptions.TICK_MILLIS;
-
-    /** Off by default, because the seeds that find the planted bugs depend on the timing. */
-    boolean earlyCampaign = Boolean.getBoolean("sim.earlyCampaign");
+    /** The settings of the current or last process. */
+    MemberSettings settings = MemberSettings.DEFAULTS;
 
     long placementTickNanos = 10 * World.MILLI;
 
@@ -180,11 +178,15 @@ final class Node {
 
     /** Returns the store that clients of this member use. */
     ReplicatedKv kv() {
-        return options.mutation().clients(runtime.kv());
+        return options.mutation().clients(runtime.etcd().as(Identity.ANONYMOUS));
     }
 
     PlacementDriver driver() {
-        return driver;
+        return placement.driver;
+    }
+
+    PlacementProcess placement() {
+        return placement;
     }
 
     SimulatedDisk disk() {
@@ -197,7 +199,7 @@ final class Node {
             return false;
         }
         observing = true;
-        boolean serving = driver.serving();
+        boolean serving = driver().serving();
         observing = false;
         return serving;
     }
@@ -212,6 +214,7 @@ final class Node {
         running = true;
         starting = true;
         startedAt = world.now();
+        settings = options.settings().next();
         try {
             Environment environment = new SimulatedEnvironment();
             runtime =
@@ -220,14 +223,14 @@ final class Node {
                             coldStart,
                             failure -> fail(mine, failure),
                             environment);
-            driver = placement(mine);
+            placement = placement(mine);
             startedAs = runtime.consensus().memberId();
             observer.onStart(this);
             wiring.run();
             runtime.start();
             ended &= mine != life;
-            driver.start();
-            runtime.onElection(() -> own(mine, driver::tick));
+            driver().start();
+            runtime.onElection(() -> own(mine, placement::tick));
             world.at(placementTickNanos, "placement", () -> placementTick(mine));
             pokeWorkers();
         } catch (RuntimeException | Error | java.net.BindException e) {
@@ -237,7 +240,7 @@ final class Node {
         checkPower();
     }
 
-    private PlacementDriver placement(int mine) {
+    private PlacementProcess placement(int mine) {
         TimeSource time =
                 new TimeSource() {
                     @Override
@@ -251,14 +254,7 @@ final class Node {
                         return Node.this.wallMillis();
                     }
                 };
-        return new PlacementDriver(
-                SimulationOptions.placement(this, world.random::nextLong),
-                options.mutation().placement(runtime.kv()),
-                options.mutation().placement(runtime.consensus()),
-                time,
-                task -> own(mine, task),
-                event -> {},
-                AllocatorPeers.NONE);
+        return new PlacementProcess(world, network, this, time, task -> own(mine, task));
     }
 
     /** Kills the process. Unsynced writes survive. */
@@ -449,17 +445,13 @@ final class Node {
     }
 
     private void every(int mine, long nanos, Runnable task) {
-        world.at(
-                nanos,
-                "timer",
+        // A timer that was due during a pause fires once when the process resumes.
+        Runnable fire =
                 () -> {
-                    if (mine == life) {
-                        if (!isPaused()) {
-                            call(mine, task);
-                        }
-                        every(mine, nanos, task);
-                    }
-                });
+                    task.run();
+                    every(mine, nanos, task);
+                };
+        world.at(nanos, "timer", () -> enter(mine, fire));
     }
 
     private void own(int mine, Runnable task) {
@@ -491,7 +483,7 @@ final class Node {
         }
         world.at(placementTickNanos, "placement", () -> placementTick(mine));
         if (!ownerBusy && !isPaused()) {
-            asOwner(mine, driver::tick);
+            asOwner(mine, placement::tick);
             runOwner(mine);
         }
     }
@@ -656,6 +648,7 @@ final class Node {
     public String toString() {
         return name
                 + (running ? "" : " down")
+                + (settings.equals(MemberSettings.DEFAULTS) ? "" : " " + settings)
                 + (lost ? " lost" : "")
                 + (ended ? " ended (" + exitCause + ")" : "")
                 + (isPaused() ? " paused" : "")

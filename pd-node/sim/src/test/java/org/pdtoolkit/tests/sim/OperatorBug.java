@@ -9,25 +9,21 @@ import org.pdtoolkit.mutation.PatchedClasses.Patch;
 enum OperatorBug {
     /** Peers compare only the ids that follow from their flags. */
     HISTORIES_NOT_COMPARED(
-            15,
             "members of different histories exchange messages",
             patch("member", "group/HistoryStamp.java", "if (joining ||", "if (true ||")),
 
     /** Members that have exited because of their removal start again, and form a quorum. */
     REMOVAL_NOT_STORED(
-            1,
             "a member of a replaced history serves",
             patch("member", "RemovalShutdown.java", "if (reason.isPresent())", "if (false)")),
 
     /** A recovered cluster serves the GC safe point of its old data. */
     NO_GC_HOLD(
-            1,
             "a store sees a lower safe point",
             patch("cluster", "gc/GcHold.java", "if (recovered == null)", "if (true)")),
 
     /** A recovered cluster tells clients that a store whose record it has lost does not exist. */
     LOST_STORE_NOT_FOUND(
-            1,
             "a client drops a store that was never removed",
             patch(
                     "cluster",
@@ -37,7 +33,6 @@ enum OperatorBug {
 
     /** A restore adds a constant to the backup's id limit, so a second one starts there too. */
     SECOND_RESTORE_REPEATS_IDS(
-            6,
             "an id repeats",
             patch(
                     "placement",
@@ -47,7 +42,6 @@ enum OperatorBug {
 
     /** The same for timestamps. */
     SECOND_RESTORE_REPEATS_TIMESTAMPS(
-            7,
             "a timestamp repeats",
             patch(
                     "placement",
@@ -57,7 +51,6 @@ enum OperatorBug {
 
     /** Unsafe recovery takes the stores in the backup for all stores. */
     UNREGISTERED_STORES_IGNORED(
-            59,
             "an empty region covers live data",
             patch("schedule", "recovery/UnregisteredStores.java", "recordsLost = lost;", ""),
             patch(
@@ -68,7 +61,6 @@ enum OperatorBug {
 
     /** A joining member counts for the quorum before it has started. */
     JOIN_AS_VOTER(
-            19,
             "a failed join costs the quorum",
             patch("member", "MemberService.java", "List.of(), true);", "List.of(), false);"),
             patch(
@@ -79,7 +71,6 @@ enum OperatorBug {
 
     /** {@code recover} sees only the cluster of the first member that responds. */
     RECOVER_TRUSTS_FIRST_MEMBER(
-            17,
             "recover overlooks the serving cluster",
             patch(
                     "pdctl",
@@ -90,28 +81,41 @@ enum OperatorBug {
 
     /** {@code storage repair} replaces the last copy by the data of an empty cluster. */
     REPAIR_TRUSTS_EMPTY_CLUSTER(
-            98,
             "repair gives up a good copy",
             patch("tools", "storage/RepairEvidence.java", "if (!data.hasData())", "if (true)"));
 
-    private final long firstSeed;
     private final String violation;
     private final List<Patch> patches;
 
-    OperatorBug(long firstSeed, String violation, Patch... patches) {
-        this.firstSeed = firstSeed;
+    OperatorBug(String violation, Patch... patches) {
+
         this.violation = violation;
         this.patches = List.of(patches);
-    }
-
-    /** Returns the seed at which the search for a failing seed starts. */
-    long firstSeed() {
-        return firstSeed;
     }
 
     /** Returns a part of the message of the invariant that must fail. */
     String violation() {
         return violation;
+    }
+
+    /**
+     * Returns a run with only the kind of incident that this bug needs, which shortens the search.
+     */
+    Scenario scenario(long seed) {
+        return new OperatorSimulation(
+                seed,
+                switch (this) {
+                    case HISTORIES_NOT_COMPARED,
+                            RECOVER_TRUSTS_FIRST_MEMBER,
+                            REPAIR_TRUSTS_EMPTY_CLUSTER ->
+                            OperatorSimulation::wipe;
+                    case SECOND_RESTORE_REPEATS_IDS, SECOND_RESTORE_REPEATS_TIMESTAMPS ->
+                            OperatorSimulation::restoreFirstBackup;
+                    case UNREGISTERED_STORES_IGNORED, LOST_STORE_NOT_FOUND ->
+                            OperatorSimulation::loseStoreAndRestore;
+                    case JOIN_AS_VOTER -> OperatorSimulation::join;
+                    case REMOVAL_NOT_STORED, NO_GC_HOLD -> OperatorSimulation::anyIncident;
+                });
     }
 
     List<Patch> patches() {

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -28,8 +29,16 @@ class OperatorSimulation extends ServerSimulation {
     private Backup lastRestored;
     private int tokens;
 
+    /** Causes the next incident. */
+    private final Consumer<OperatorSimulation> incident;
+
     OperatorSimulation(long seed) {
+        this(seed, OperatorSimulation::anyIncident);
+    }
+
+    OperatorSimulation(long seed, Consumer<OperatorSimulation> incident) {
         super(seed, true);
+        this.incident = incident;
         histories = members.histories;
         hosts = new Hosts(world, members);
         procedures = new Procedures(world, members, hosts, invariants);
@@ -61,7 +70,7 @@ class OperatorSimulation extends ServerSimulation {
         for (long left = world.between(2, 5); left > 0; left--) {
             work();
             try {
-                incident();
+                incident.accept(this);
             } catch (Hosts.Abandoned e) {
                 hosts.note("operator.procedure abandoned", "");
             }
@@ -90,7 +99,7 @@ class OperatorSimulation extends ServerSimulation {
         }
     }
 
-    private void incident() {
+    void anyIncident() {
         switch (world.random.nextInt(14)) {
             case 0, 1 -> wipe();
             case 2 -> loseHosts();
@@ -121,7 +130,7 @@ class OperatorSimulation extends ServerSimulation {
     }
 
     /** Members restart with empty disks, sometimes while the others are down. */
-    private void wipe() {
+    void wipe() {
         List<Node> nodes = clusterHosts();
         List<Node> wiped = most(nodes);
         List<Node> survivors = nodes.subList(wiped.size(), nodes.size());
@@ -157,6 +166,10 @@ class OperatorSimulation extends ServerSimulation {
         restoreByHand(again ? lastRestored : world.any(procedures.backups));
     }
 
+    void restoreFirstBackup() {
+        restoreByHand(procedures.backups.get(0));
+    }
+
     private void restoreByHand(Backup backup) {
         lastRestored = backup;
         List<Node> targets = procedures.firstHosts();
@@ -174,7 +187,7 @@ class OperatorSimulation extends ServerSimulation {
      * Restores the first backup, which lacks most stores, and at once removes a store that was lost
      * with PD. The unknown stores hold ranges that no known store has.
      */
-    private void loseStoreAndRestore() {
+    void loseStoreAndRestore() {
         List<Long> early = stores.ids(store -> true).subList(0, 1);
         for (int i = 0; i < 4; i++) {
             stores.scaleOut();
@@ -188,7 +201,7 @@ class OperatorSimulation extends ServerSimulation {
         }
         hosts.note("incident.store lost", early.toString());
         early.forEach(stores::destroy);
-        restoreByHand(procedures.backups.get(0));
+        restoreFirstBackup();
         hosts.sleep(24);
         admin.removeDestroyedStores();
         hosts.sleep(8);
@@ -229,7 +242,7 @@ class OperatorSimulation extends ServerSimulation {
     }
 
     /** One or two members join, or fail to. A failed join must not cost the quorum. */
-    private void join() {
+    void join() {
         if (members.nodes.size() + 2 > HOSTS_MAX) {
             return;
         }

@@ -18,12 +18,9 @@ enum PatchedBug {
             member("loop/ConsensusLoop.java", "state.quorumDeadlineNanos(Long.MIN_VALUE);", ""),
             member("loop/ConsensusLoop.java", "LEADER && transfer == null", "LEADER")),
 
-    /**
-     * The bug: a stalled leader revokes a lease that its successor has renewed. Few seeds expose
-     * it, even with the faults of {@link PausedLeaders}.
-     */
+    /** The bug: a stalled leader revokes a lease that its successor has renewed. */
     LEASE_ENDED_BY_AN_EARLIER_TERM(
-            817, member("NodeRuntime.java", "kv.revokeExpired(id, term)", "kv.leaseRevoke(id)")) {
+            member("NodeRuntime.java", "kv.revokeExpired(id, term)", "kv.leaseRevoke(id)")) {
         @Override
         Scenario scenario(long seed) {
             return new PausedLeaders(seed);
@@ -35,7 +32,6 @@ enum PatchedBug {
      * to a new member, which the others reject.
      */
     REMOVED_IDS_FORGOTTEN_AT_RESTART(
-            29,
             member(
                     "group/Membership.java",
                     "removed.add(Bytes.copyOf(key, REMOVED_PREFIX.size(), key.length).toLong());",
@@ -66,8 +62,23 @@ enum PatchedBug {
      * The bug: a removed member exits immediately, although members that have not applied the
      * removal yet still need its vote.
      */
-    REMOVED_MEMBER_LEAVES_AT_ONCE(475, member("RemovalShutdown.java", "|| mostKnow()", "|| true")),
+    REMOVED_MEMBER_LEAVES_AT_ONCE(member("RemovalShutdown.java", "|| mostKnow()", "|| true")) {
+        @Override
+        Scenario scenario(long seed) {
+            return new LeaderRemoval(seed);
+        }
+    },
 
+    /** The bug: a restarted voter withholds its vote only as long as its new settings say. */
+    PROMISE_FORGOTTEN_AT_RESTART(
+            member("loop/VoterPromise.java", "inheritedNanos = endNanos;", "")),
+    /** The bug: a restarted voter takes its role from a state that predates its promotion. */
+    PROMOTION_FORGOTTEN_AT_RESTART(member("GroupView.java", "promotedInLog = promoted;", "")) {
+        @Override
+        Scenario scenario(long seed) {
+            return new PromotedLearner(seed);
+        }
+    },
     /** The bug: a leader keeps serving requests after it has been removed from the cluster. */
     REMOVED_LEADER_GOES_ON(
             member("loop/ConsensusLoop.java", "leaving = true;\n            closeFence();\n", ""),
@@ -76,24 +87,11 @@ enum PatchedBug {
                     "sinceNanos.compareAndSet(0, context.now() | 1)",
                     "false"));
 
-    private final long firstSeed;
     private final List<Patch> patches;
 
     PatchedBug(Patch... patches) {
-        this(1, patches);
-    }
 
-    PatchedBug(long firstSeed, Patch... patches) {
-        this.firstSeed = firstSeed;
         this.patches = List.of(patches);
-    }
-
-    /**
-     * Returns a simulation seed that is known to expose this bug. The search for a failing seed
-     * starts there.
-     */
-    long firstSeed() {
-        return firstSeed;
     }
 
     /** Returns the run in which to look for this bug. */

@@ -20,7 +20,7 @@ import org.pdtoolkit.storage.support.ForwardingOrderedStore;
 
 /** Bugs known from other systems, each injected at the interface where it takes effect. */
 enum PlantedBug implements Mutation {
-    VOTE_NOT_PERSISTED(1) {
+    VOTE_NOT_PERSISTED {
         @Override
         public Storage storage(Storage real) {
             return log(
@@ -33,7 +33,7 @@ enum PlantedBug implements Mutation {
                     });
         }
     },
-    HARD_STATE_ONLY_WITH_ENTRIES(1) {
+    HARD_STATE_ONLY_WITH_ENTRIES {
         @Override
         public Storage storage(Storage real) {
             return log(
@@ -49,13 +49,13 @@ enum PlantedBug implements Mutation {
         }
     },
     /** The log acknowledges an append before writing it, so acknowledged entries may be lost. */
-    WRITE_BEHIND_LOG(17) {
+    WRITE_BEHIND_LOG {
         @Override
         public Storage storage(Storage real) {
             return log(real, new WriteBehindLog(real.log()));
         }
     },
-    APPLIED_INDEX_BEHIND_DATA(7) {
+    APPLIED_INDEX_BEHIND_DATA {
         @Override
         public Storage storage(Storage real) {
             return ordered(
@@ -69,7 +69,7 @@ enum PlantedBug implements Mutation {
                     });
         }
     },
-    APPLIED_INDEX_AHEAD_OF_DATA(13) {
+    APPLIED_INDEX_AHEAD_OF_DATA {
         @Override
         public Storage storage(Storage real) {
             return ordered(
@@ -87,7 +87,7 @@ enum PlantedBug implements Mutation {
      * The bug: the log is compacted up to the applied index, although the applied state is not yet
      * synced that far.
      */
-    LOG_CUT_BEFORE_SYNC(5) {
+    LOG_CUT_BEFORE_SYNC {
         @Override
         public Storage storage(Storage real) {
             return ordered(
@@ -105,7 +105,7 @@ enum PlantedBug implements Mutation {
                     });
         }
     },
-    READ_WITHOUT_A_QUORUM(1) {
+    READ_WITHOUT_A_QUORUM {
         @Override
         public ReplicatedKv clients(ReplicatedKv real) {
             return new Forwarding.Kv(real) {
@@ -117,7 +117,7 @@ enum PlantedBug implements Mutation {
         }
     },
     /** The bug: a write that timed out is reported as not applied, although it may have been. */
-    UNKNOWN_OUTCOME_REPORTED_AS_REFUSED(1) {
+    UNKNOWN_OUTCOME_REPORTED_AS_REFUSED {
         @Override
         public ReplicatedKv clients(ReplicatedKv real) {
             return new Forwarding.Kv(real) {
@@ -137,25 +137,25 @@ enum PlantedBug implements Mutation {
                     : written;
         }
     },
-    TIMESTAMP_WINDOW_NOT_SAVED(24) {
+    TIMESTAMP_WINDOW_NOT_SAVED {
         @Override
         public ReplicatedKv placement(ReplicatedKv real) {
             return new AnswerFirst(real, "/timestamp", false);
         }
     },
-    ID_WINDOW_NOT_SAVED(1) {
+    ID_WINDOW_NOT_SAVED {
         @Override
         public ReplicatedKv placement(ReplicatedKv real) {
             return new AnswerFirst(real, "/alloc_id", false);
         }
     },
-    ID_WINDOW_SAVED_LATE(1) {
+    ID_WINDOW_SAVED_LATE {
         @Override
         public ReplicatedKv placement(ReplicatedKv real) {
             return new AnswerFirst(real, "/alloc_id", true);
         }
     },
-    WRITES_NOT_GUARDED_BY_LEADERSHIP(7) {
+    WRITES_NOT_GUARDED_BY_LEADERSHIP {
         @Override
         public ReplicatedKv placement(ReplicatedKv real) {
             return new Forwarding.Kv(real) {
@@ -166,7 +166,7 @@ enum PlantedBug implements Mutation {
             };
         }
     },
-    NO_QUORUM_FENCE(1) {
+    NO_QUORUM_FENCE {
         @Override
         public Consensus placement(Consensus real) {
             return new Forwarding.View(real) {
@@ -181,7 +181,7 @@ enum PlantedBug implements Mutation {
      * The bug: the leader keeps serving for 1.5 election timeouts after its leader lease has
      * expired. The lease is based on the heartbeats that a quorum has acknowledged.
      */
-    FENCE_COUNTED_FROM_THE_REPLY(11) {
+    FENCE_COUNTED_FROM_THE_REPLY {
         @Override
         public Consensus placement(Consensus real) {
             return new Forwarding.View(real) {
@@ -195,21 +195,7 @@ enum PlantedBug implements Mutation {
     };
 
     private static final long FENCE_EXCESS =
-            SimulationOptions.ELECTION_TICKS * SimulationOptions.TICK_MILLIS * World.MILLI * 3 / 2;
-
-    private final long firstSeed;
-
-    PlantedBug(long firstSeed) {
-        this.firstSeed = firstSeed;
-    }
-
-    /**
-     * Returns a simulation seed that is known to expose this bug. The search for a failing seed
-     * starts there.
-     */
-    long firstSeed() {
-        return firstSeed;
-    }
+            MemberSettings.DEFAULTS.electionTimeout().toNanos() * 3 / 2;
 
     private static Storage log(Storage real, LogStore log) {
         return new Forwarding.Parts(log, real.ordered(), real);

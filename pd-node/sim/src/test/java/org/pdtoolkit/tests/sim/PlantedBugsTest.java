@@ -21,7 +21,7 @@ import org.pdtoolkit.mutation.PatchedClasses;
  */
 @Tag("slow")
 class PlantedBugsTest {
-    private static final int SEEDS_MAX = 1000;
+    private static final int SEEDS_MAX = Integer.getInteger("sim.search", 2000);
     private static final long NONE = -1;
 
     @BeforeAll
@@ -32,7 +32,7 @@ class PlantedBugsTest {
     @ParameterizedTest
     @EnumSource
     void isFound(PlantedBug bug) {
-        requireFound(bug, bug.firstSeed(), firstSeedThatShows(bug, bug.firstSeed(), SEEDS_MAX));
+        requireFound(bug, firstSeedThatShows(bug, SEEDS_MAX));
     }
 
     @ParameterizedTest
@@ -41,7 +41,7 @@ class PlantedBugsTest {
         PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
         Object found =
                 product.call("tests.sim.PlantedBugsTest", "firstSeedOf", bug.name(), SEEDS_MAX);
-        requireFound(bug, bug.firstSeed(), (long) found);
+        requireFound(bug, (long) found);
     }
 
     /** Tagged long, because each bug loads and compiles the whole server again. */
@@ -51,25 +51,18 @@ class PlantedBugsTest {
     void isFoundInTheWholeServer(ServerBug bug) {
         PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
         Object found =
-                product.call(
-                        "tests.sim.PlantedBugsTest",
-                        "firstServerSeed",
-                        bug.firstSeed(),
-                        bug.violation());
-        requireFound(bug, bug.firstSeed(), (long) found);
+                product.call("tests.sim.PlantedBugsTest", "firstServerSeed", bug.violation());
+
+        requireFound(bug, (long) found);
     }
 
     @ParameterizedTest
     @EnumSource
     void isFoundByTheOperator(OperatorBug bug) {
         PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
-        Object found =
-                product.call(
-                        "tests.sim.PlantedBugsTest",
-                        "firstOperatorSeed",
-                        bug.firstSeed(),
-                        bug.violation());
-        requireFound(bug, bug.firstSeed(), (long) found);
+        Object found = product.call("tests.sim.PlantedBugsTest", "firstOperatorSeed", bug.name());
+
+        requireFound(bug, (long) found);
     }
 
     /** Fails in the normal suite when a change to production code outdates a patch. */
@@ -82,16 +75,11 @@ class PlantedBugsTest {
     }
 
     /**
-     * Asserts that some seed exposed the bug. A change to production code can make the bug's
-     * recorded seed pass. The test then tries further seeds, at about 0.25 s each, so update the
-     * recorded seed when that happens.
+     * Asserts that a seed in the range exposed the bug. A late seed calls for a better scenario.
      */
-    private static void requireFound(Enum<?> bug, long first, long found) {
+    private static void requireFound(Enum<?> bug, long found) {
         assertNotEquals(NONE, found, "not found: " + bug);
-        if (found != first) {
-            System.out.println(
-                    bug + " is shown by seed " + found + ", no longer by " + first + ": note it");
-        }
+        System.out.println(bug + " is found by seed " + found);
     }
 
     @Test
@@ -107,25 +95,26 @@ class PlantedBugsTest {
      */
     static long firstSeedOf(String name, int seeds) {
         PatchedBug bug = PatchedBug.valueOf(name);
-        return firstFailure(bug::scenario, bug.firstSeed(), seeds, "");
+        return firstFailure(bug::scenario, seeds, "");
     }
 
     /** Like {@link #firstSeedOf}, for a seed of the whole server that fails as expected. */
-    static long firstServerSeed(long first, String violation) {
-        return firstFailure(ServerSimulation::new, first, SEEDS_MAX, violation);
+    static long firstServerSeed(String violation) {
+        return firstFailure(ServerSimulation::new, SEEDS_MAX, violation);
     }
 
-    static long firstOperatorSeed(long first, String violation) {
-        return firstFailure(OperatorSimulation::new, first, SEEDS_MAX, violation);
+    static long firstOperatorSeed(String name) {
+        OperatorBug bug = OperatorBug.valueOf(name);
+        return firstFailure(bug::scenario, SEEDS_MAX, bug.violation());
     }
 
-    private static long firstSeedThatShows(Mutation mutation, long first, int seeds) {
-        return firstFailure(seed -> new Simulation(seed, mutation), first, seeds, "");
+    private static long firstSeedThatShows(Mutation mutation, int seeds) {
+        return firstFailure(seed -> new Simulation(seed, mutation), seeds, "");
     }
 
     private static long firstFailure(
-            LongFunction<Scenario> scenarios, long first, int seeds, String violation) {
-        for (long seed = first; seed < first + seeds; seed++) {
+            LongFunction<Scenario> scenarios, int seeds, String violation) {
+        for (long seed = 1; seed <= seeds; seed++) {
             try {
                 scenarios.apply(seed).run();
             } catch (AssertionError found) {

@@ -11,7 +11,6 @@ import org.pdtoolkit.mutation.PatchedClasses.Patch;
 enum ServerBug {
     /** The region cache alone decides that a store is empty, although it may be incomplete. */
     TOMBSTONE_WITH_PEERS(
-            70,
             "a store with peers is Tombstone",
             patch(
                     "schedule",
@@ -21,7 +20,6 @@ enum ServerBug {
 
     /** A new leader takes a store for failed before it has had time to hear from the store. */
     RECOVERY_BURIES_LIVE_STORE(
-            3,
             "a connected store is Tombstone",
             patch(
                     "schedule",
@@ -31,7 +29,6 @@ enum ServerBug {
 
     /** A restored cluster continues from the backup's id limit, and ignores the ids in use. */
     IDS_REPEAT_AFTER_RESTORE(
-            32,
             "an id repeats",
             patch(
                     "placement",
@@ -42,7 +39,6 @@ enum ServerBug {
 
     /** The same for keyspace ids: a new keyspace gets the data of a lost one. */
     KEYSPACE_IDS_REPEAT_AFTER_RESTORE(
-            14,
             "a keyspace id repeats",
             patch(
                     "placement",
@@ -52,7 +48,6 @@ enum ServerBug {
 
     /** Barrier ids are stored as UTF-8, so two ids that are not UTF-8 overwrite each other. */
     GC_BINARY_SERVICE_ID(
-            1,
             "a safe point passed a barrier",
             patch(
                     "cluster",
@@ -62,14 +57,12 @@ enum ServerBug {
 
     /** All expired barriers are deleted in one transaction, which can exceed the size limit. */
     GC_EXPIRED_BARRIERS(
-            7,
             "GC does not advance",
             patch("cluster", "gc/GcStore.java", "writes.size() > GROUP_OPS", "false"),
             patch("cluster", "gc/GcStore.java", "(unchanged), groups)", "(unchanged), writes)")),
 
     /** One keyspace's GC hold keeps the safe points of all keyspaces from the stores. */
     GC_HOLD_OF_ALL_KEYSPACES(
-            16,
             "does not end",
             patch(
                     "cluster",
@@ -79,7 +72,6 @@ enum ServerBug {
 
     /** A store whose tombstone was deleted holds the min resolved TS back while it runs. */
     DELETED_STORE_HOLDS_RESOLVED_TS(
-            24,
             "the min resolved TS does not advance",
             patch(
                     "cluster",
@@ -89,19 +81,16 @@ enum ServerBug {
 
     /** A full disk ends the writing of regions until the next restart. */
     REGION_FILE_AFTER_FULL_DISK(
-            12,
             "a restart lost regions",
             patch("cluster", "region/RegionPersister.java", "full = true;", "throw e;")),
 
     /** A command is sent without checking that the remaining voters are up. */
     OPERATOR_IGNORES_DOWN_PEERS(
-            76,
             "an operator takes a quorum away",
             patch("schedule", "operator/Hazards.java", "return loses ?", "return false ?")),
 
     /** Settings are validated only after they are stored. */
     SETTINGS_STORED_BEFORE_VALIDATION(
-            14,
             "a refused request changed",
             patch(
                     "cluster",
@@ -115,19 +104,13 @@ enum ServerBug {
                     "return writes.then(s -> { ConfigChecks.checkRequest(before, after);"
                             + " return null; });"));
 
-    private final long firstSeed;
     private final String violation;
     private final List<Patch> patches;
 
-    ServerBug(long firstSeed, String violation, Patch... patches) {
-        this.firstSeed = firstSeed;
+    ServerBug(String violation, Patch... patches) {
+
         this.violation = violation;
         this.patches = List.of(patches);
-    }
-
-    /** Returns the seed at which the search for a failing seed starts. */
-    long firstSeed() {
-        return firstSeed;
     }
 
     /** Returns a part of the message of the invariant that must fail. */

@@ -1,19 +1,15 @@
 package org.pdtoolkit.tests.sim;
 
 import com.google.protobuf.Message;
-import io.grpc.BindableService;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.pdtoolkit.cluster.assembly.AssemblyListener;
@@ -33,7 +29,6 @@ import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreHeartbeats;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.PdChecks;
-import org.pdtoolkit.pdapi.grpc.PdServices;
 import org.pdtoolkit.pdapi.grpc.gc.LegacyGcCalls;
 import org.pdtoolkit.pdapi.grpc.member.IdCalls;
 import org.pdtoolkit.pdapi.grpc.operator.SplitCalls;
@@ -134,14 +129,7 @@ final class ServerProcess implements TimeSource, ClusterExecutors {
                         new SplitCalls(
                                 new RegionSplits(cluster, driver, replication::splitsPaused)));
         long memberId = node.runtime().consensus().memberId();
-        // Closing affects only the channels for forwarding, which no simulated client requests.
-        try (PdServices all = new PdServices(driver, driver, memberId, calls, Optional.empty())) {
-            for (BindableService service : all.services()) {
-                for (ServerMethodDefinition<?, ?> method : service.bindService().getMethods()) {
-                    methods.put(method.getMethodDescriptor().getFullMethodName(), method);
-                }
-            }
-        }
+        methods.putAll(GrpcCall.methodsOf(driver, memberId, calls));
     }
 
     /** Replaces the "region-disk" thread. */
@@ -216,20 +204,14 @@ final class ServerProcess implements TimeSource, ClusterExecutors {
         task.run();
     }
 
-    /** Returns a timer in virtual time. It supports only one-time tasks without a result. */
     ScheduledExecutorService timer() {
-        return new ScheduledThreadPoolExecutor(0) {
-            @Override
-            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-                after(unit.toNanos(delay), task);
-                return null;
-            }
-        };
+        return world.timer(this::enter);
     }
 
     <A> GrpcCall<?, ?> open(MethodDescriptor<?, A> method, Class<A> type, Consumer<A> responses) {
         return new GrpcCall<>(
                 methods.get(method.getFullMethodName()),
+                new Metadata(),
                 response -> responses.accept(type.cast(response)));
     }
 

@@ -7,10 +7,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
+import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.tests.check.TsoHistory;
@@ -41,6 +43,7 @@ final class Simulation implements Scenario {
     private final Map<Long, String> revisions = Watcher.newLog();
     private final List<Client> clients = new ArrayList<>();
     private final List<TsoClient> tsoClients = new ArrayList<>();
+    private final List<TsoClient> localClients = new ArrayList<>();
     private final List<Watcher> watchers = new ArrayList<>();
 
     /**
@@ -51,6 +54,7 @@ final class Simulation implements Scenario {
 
     private final MemberClient members;
 
+    private final Set<Node> voters = new HashSet<>();
     private int numbers;
 
     /** A client that is only used for the final reads. */
@@ -60,15 +64,14 @@ final class Simulation implements Scenario {
         world = new World(seed);
         boolean compaction = world.chance(0.25);
         int founders = SIZES[world.random.nextInt(SIZES.length)];
-        // Enable membership changes only for odd seeds, so that the runs of even seeds stay
-        // unaffected by them.
+
         boolean changing = seed % 2 != 0;
         boolean strict = !changing || world.chance(0.4);
         options =
                 new SimulationOptions(
                         founders,
                         new ReconfigurationRules(strict, 1),
-                        world.chance(0.3),
+                        SettingsPlan.random(world, UnaryOperator.identity()),
                         world.logUniform(30, 2_000),
                         world.between(1, 50),
                         compaction,
@@ -85,9 +88,13 @@ final class Simulation implements Scenario {
             clients.add(new KvClient(world, nodes, calls));
         }
         for (int i = 0; i < TSO_CLIENTS; i++) {
-            tsoClients.add(new TsoClient(world, nodes));
+            tsoClients.add(new TsoClient(world, nodes, ""));
+        }
+        for (String datacentre : SimulationOptions.DATACENTRES) {
+            localClients.add(new TsoClient(world, nodes, datacentre));
         }
         clients.addAll(tsoClients);
+        clients.addAll(localClients);
         clients.add(new IdClient(world, nodes, ids));
         clients.add(new LeaseClient(world, nodes, 1));
         for (int i = 0; i < WATCHERS; i++) {
@@ -134,12 +141,14 @@ final class Simulation implements Scenario {
         heal();
         checkHistories();
         world.count("op.kv", calls.answered());
+        localClients.forEach(client -> world.count("op.tso local", client.history().size()));
         tsoClients.forEach(client -> world.count("op.tso", client.history().size()));
     }
 
     private void checkOneServes() {
         Node first = null;
         for (Node node : nodes) {
+            checkRole(node);
             if (node.serving()) {
                 node.checkMayServe(world.now());
                 Node other = first;
@@ -149,9 +158,24 @@ final class Simulation implements Scenario {
         }
     }
 
+    /** Checks that a member that has known itself as a voter never again answers as a learner. */
+    private void checkRole(Node node) {
+        if (members == null || !node.isRunning()) {
+            return;
+        }
+        Consensus view = node.runtime().consensus();
+        if (voters.contains(node)) {
+            world.check(!view.isLearner(), () -> node.name + " answers as a learner again");
+        } else if (view.members().stream()
+                .anyMatch(member -> member.id() == view.memberId() && !member.learner())) {
+            voters.add(node);
+        }
+    }
+
     /** Stops all faults, after which the cluster must recover soon. */
     private void heal() {
         faults.heal();
+        options.settings().settle(nodes);
         if (members != null) {
             members.tidyUp();
             await("members in order", members::isTidy);
@@ -264,9 +288,16 @@ final class Simulation implements Scenario {
 
     private void checkHistories() {
         calls.check(world);
-        List<String> wrong =
-                TsoHistory.violations(tsoClients.stream().map(TsoClient::history).toList());
+        List<TsoHistory> global = tsoClients.stream().map(TsoClient::history).toList();
+        List<String> wrong = TsoHistory.violations(global);
         world.check(wrong.isEmpty(), () -> "timestamps: " + wrong);
+        // Local timestamps are ordered with the global ones, but not with another datacentre's.
+        for (TsoClient local : localClients) {
+            List<TsoHistory> both = new ArrayList<>(global);
+            both.add(local.history());
+            List<String> mixed = TsoHistory.violations(both);
+            world.check(mixed.isEmpty(), () -> "local timestamps: " + mixed);
+        }
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.pdtoolkit.storage.file.FileStorageProvider;
  * The configuration of the members in one run.
  *
  * @param size the number of initial members
- * @param mixed whether the members have different election timeouts
+ * @param settings chooses the settings that may change at a restart
  * @param rules the limits on membership changes
  * @param compaction whether the history is compacted every few seconds
  * @param mutation the bug injected into the members, if any
@@ -30,13 +30,12 @@ import org.pdtoolkit.storage.file.FileStorageProvider;
 record SimulationOptions(
         int size,
         ReconfigurationRules rules,
-        boolean mixed,
+        SettingsPlan settings,
         long snapshotCount,
         long catchUpEntries,
         boolean compaction,
         Mutation mutation) {
-    static final int TICK_MILLIS = 50;
-    static final int ELECTION_TICKS = 10;
+    static final List<String> DATACENTRES = List.of("dc-1", "dc-2");
     private static final int REQUEST_BYTES_MAX = 64 << 10;
     private static final int RETENTION_MILLIS = 3_000;
 
@@ -73,8 +72,8 @@ record SimulationOptions(
 
     static PlacementConfig placement(Node node, LongSupplier random) {
         return new PlacementConfig(
-                PlacementConfig.DEFAULT_LEASE_SECONDS,
-                PlacementConfig.DEFAULT_TSO_SAVE_INTERVAL_MILLIS,
+                node.settings.leaseSeconds(),
+                node.settings.tsoSaveMillis(),
                 PlacementConfig.DEFAULT_TSO_UPDATE_INTERVAL_MILLIS,
                 PlacementConfig.DEFAULT_LEADER_PRIORITY_CHECK_MILLIS / 10,
                 Bytes.ofLong(node.runtime().consensus().memberId()),
@@ -82,19 +81,19 @@ record SimulationOptions(
                 "/deploy/" + node.name,
                 "1",
                 "",
-                false,
-                "",
+                node.settings.localTso(),
+                DATACENTRES.get(node.number % DATACENTRES.size()),
                 random::getAsLong);
     }
 
     NodeOptions nodeOptions(Node node) {
         RuntimeOptions numbers =
                 new RuntimeOptions(
-                        node.raftTickMillis,
+                        node.settings.tickMillis(),
                         1,
-                        mixed ? ELECTION_TICKS + 2 * (node.number % 3 - 1) : ELECTION_TICKS,
-                        true,
-                        node.earlyCampaign,
+                        node.settings.electionTicks(),
+                        node.settings.preVote(),
+                        node.settings.earlyCampaign(),
                         snapshotCount,
                         catchUpEntries,
                         REQUEST_BYTES_MAX,
@@ -103,7 +102,12 @@ record SimulationOptions(
                                 ? new CompactionPolicy(true, RETENTION_MILLIS)
                                 : CompactionPolicy.OFF,
                         0,
-                        StoreBounds.NONE);
+                        new StoreBounds(
+                                node.settings.quotaBytes(),
+                                true,
+                                Long.MAX_VALUE,
+                                Long.MAX_VALUE,
+                                1));
         return new NodeOptions(
                 node.name,
                 "{}",

@@ -3,6 +3,8 @@ package org.pdtoolkit.tests.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
+import java.util.Map;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.BeforeAll;
@@ -10,6 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.config.EtcdKeys;
+import org.pdtoolkit.config.LoadResult;
+import org.pdtoolkit.config.NodeConfig;
 
 /** Runs the cluster simulation with many seeds. */
 class SimulationTest {
@@ -25,6 +31,23 @@ class SimulationTest {
 
     private final SeedRunner runner =
             new SeedRunner(SimulationTest.class, seed -> new Simulation(seed, Mutation.NONE));
+
+    @Test
+    void theDefaultsAreThoseOfPdNode() {
+        NodeConfig config =
+                ((LoadResult.Start) ConfigLoader.load(new String[0], Map.of())).config();
+        assertEquals(
+                new MemberSettings(
+                        config.tickMillis(),
+                        config.electionTicks(),
+                        config.preVote(),
+                        config.find(EtcdKeys.INITIAL_ELECTION_TICK_ADVANCE).orElseThrow(),
+                        config.leaseSeconds(),
+                        config.tsoSaveIntervalMillis(),
+                        MemberSettings.NO_QUOTA,
+                        config.localTso()),
+                MemberSettings.DEFAULTS);
+    }
 
     @Test
     void promisesHoldForAFewSeeds() {
@@ -51,6 +74,15 @@ class SimulationTest {
             assertTrue(runner.count(what) > SEEDS / 20, "hardly any " + what);
         }
         requireOperations(SEEDS);
+        runner.requireReached(
+                List.of(
+                        "op.tso held",
+                        "op.tso relayed",
+                        "op.tso local",
+                        "op.refused by the quota",
+                        "start.other settings"),
+                SEEDS / 10);
+        assertTrue(runner.count("start.defaults") > runner.count("start.other settings"));
     }
 
     private void requireOperations(int seeds) {

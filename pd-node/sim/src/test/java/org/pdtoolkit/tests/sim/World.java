@@ -4,6 +4,11 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -106,6 +111,17 @@ final class World {
     /** Schedules {@code task} to run after {@code delay} nanoseconds. */
     void at(long delay, String what, Runnable task) {
         queue.add(new Event(now + Math.max(0, delay), number++, what, task));
+    }
+
+    /** Returns a timer in virtual time. It supports only one-time tasks without a result. */
+    ScheduledExecutorService timer(Executor thread) {
+        return new ScheduledThreadPoolExecutor(0) {
+            @Override
+            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                at(unit.toNanos(delay), "server timer", () -> thread.execute(task));
+                return null;
+            }
+        };
     }
 
     /** Records an invariant violation. The run fails even if the returned error is swallowed. */

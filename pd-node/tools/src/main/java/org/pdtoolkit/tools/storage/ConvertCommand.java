@@ -11,6 +11,7 @@ import org.pdtoolkit.cluster.region.LegacyHotRegionFiles;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.start.ForcedCluster;
+import org.pdtoolkit.member.start.PromiseFile;
 import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.member.start.StopMarker;
 import org.pdtoolkit.storage.support.DurableFiles;
@@ -76,10 +77,11 @@ final class ConvertCommand extends ProgressCommand {
                                                 ContentSink.all(sink, encoder, progress)));
                                 return encoder.sha256();
                             });
-            // Copy the files that record force-new-cluster, a removal and a repair.
+            // Copy the files that record force-new-cluster, the promise, a removal and a repair.
             for (String name :
                     List.of(
                             ForcedCluster.MARKER,
+                            PromiseFile.NAME,
                             StopMarker.REMOVED.fileName(),
                             StopMarker.OUTLIVED_FILE,
                             StopMarker.LOST_DATA.fileName(),

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.model;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -23,7 +24,8 @@ import org.pdtoolkit.ctl.model.MemberStates.Status;
  * @param members sorted by name
  * @param endpoints the addresses that respond: the leader's first, and those without a leader last
  */
-public record ClusterHealth(List<MemberAssessment> members, List<Endpoint> endpoints) {
+public record ClusterHealth(
+        List<MemberAssessment> members, List<Endpoint> endpoints, PeerLinks links) {
     /**
      * Assesses the members, or falls back to {@link #ofPings} if no address reports a Raft state.
      */
@@ -44,7 +46,8 @@ public record ClusterHealth(List<MemberAssessment> members, List<Endpoint> endpo
                         .sorted(Comparator.comparing(MemberHealth::name))
                         .map(ClusterHealth::ofPing)
                         .toList(),
-                List.of());
+                List.of(),
+                new PeerLinks(Map.of()));
     }
 
     private static MemberAssessment ofPing(MemberHealth ping) {
@@ -88,7 +91,8 @@ public record ClusterHealth(List<MemberAssessment> members, List<Endpoint> endpo
                                     state,
                                     states.lagOf(member.status()));
                         }),
-                states.endpoints());
+                states.endpoints(),
+                links);
     }
 
     /** Asks a member which members it reaches, to tell a dead member from a blocked route. */
@@ -166,6 +170,11 @@ public record ClusterHealth(List<MemberAssessment> members, List<Endpoint> endpo
     /** Returns whether a majority of the voters is healthy. */
     public boolean hasQuorum() {
         return majority(MemberAssessment::healthy);
+    }
+
+    /** Returns whether the member could win an election, as far as its links are known. */
+    public boolean reachesQuorum(MemberAssessment member) {
+        return majority(voter -> !links.broken(member.id(), voter.id()));
     }
 
     /** Returns whether enough voters run to elect a leader. */

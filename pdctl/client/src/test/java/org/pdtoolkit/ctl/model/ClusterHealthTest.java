@@ -93,6 +93,19 @@ class ClusterHealthTest {
     }
 
     @Test
+    void aMemberNeedsLinksToAMajorityToLead() {
+        ClusterHealth health =
+                ClusterHealth.of(
+                        withQuorum(member("1", Role.FOLLOWER, "3", 5, 2_000)),
+                        new PeerLinks(Map.of("1", Set.of())),
+                        Set.of(),
+                        member -> true);
+        assertEquals(
+                List.of(false, true, true),
+                health.members().stream().map(health::reachesQuorum).toList());
+    }
+
+    @Test
     void aFollowerThatLagsIsNamed() {
         ClusterHealth health =
                 ClusterHealth.of(

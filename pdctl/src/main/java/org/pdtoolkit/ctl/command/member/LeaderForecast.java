@@ -12,6 +12,9 @@ import org.pdtoolkit.units.GoDuration;
 
 /** Says which member the leader priorities will make the leader, and by when. */
 final class LeaderForecast {
+    /** With more than three voters, pd-node confirms its choice after this time. */
+    private static final long CONFIRMATION_MILLIS = 5_000;
+
     private LeaderForecast() {}
 
     /**
@@ -24,17 +27,22 @@ final class LeaderForecast {
                     Members members = Members.read(quiet);
                     ClusterHealth health = ClusterHealth.read(quiet);
                     return describe(
-                            members, health, deadline(quiet.preferring(health.endpoints())));
+                            members,
+                            health,
+                            deadline(quiet.preferring(health.endpoints()), health));
                 },
                 "'pdctl member' shows who leads.");
     }
 
-    private static String deadline(PdClient client) {
+    private static String deadline(PdClient client, ClusterHealth health) {
         // pd-node shows the interval among its options, and pd-server up to 8.1 in its
         // configuration.
         String interval = setting(client, "debug/options", "leader-priority-check-interval");
         if (interval.matches("\\d{1,12}")) {
-            interval = GoDuration.formatMillis(Long.parseLong(interval));
+            long voters = health.members().stream().filter(member -> !member.learner()).count();
+            interval =
+                    GoDuration.formatMillis(
+                            Long.parseLong(interval) + (voters > 3 ? CONFIRMATION_MILLIS : 0));
         } else if (interval.isEmpty()) {
             interval = setting(client, "config", "LeaderPriorityCheckInterval");
         }
@@ -56,7 +64,7 @@ final class LeaderForecast {
         long current = members.priorityOf(leader);
         long best =
                 health.members().stream()
-                        .filter(member -> obstacle(member).isEmpty())
+                        .filter(member -> obstacle(health, member).isEmpty())
                         .mapToLong(member -> members.priorityOf(member.name()))
                         .reduce(current, Math::max);
         List<String> next = new ArrayList<>();
@@ -66,8 +74,8 @@ final class LeaderForecast {
             if (priority > best) {
                 lines.add(
                         "%s has priority %s, but cannot lead now: %s."
-                                .formatted(member.label(), priority, obstacle(member)));
-            } else if (priority == best && best > current && obstacle(member).isEmpty()) {
+                                .formatted(member.label(), priority, obstacle(health, member)));
+            } else if (priority == best && best > current && obstacle(health, member).isEmpty()) {
                 next.add(member.name());
             }
         }
@@ -88,7 +96,12 @@ final class LeaderForecast {
         return String.join(" ", lines);
     }
 
-    private static String obstacle(MemberAssessment member) {
-        return member.learner() ? "it is a learner" : member.problem();
+    private static String obstacle(ClusterHealth health, MemberAssessment member) {
+        if (member.learner()) {
+            return "it is a learner";
+        }
+        return member.problem().isEmpty() && !health.reachesQuorum(member)
+                ? "it reaches no quorum of voters"
+                : member.problem();
     }
 }

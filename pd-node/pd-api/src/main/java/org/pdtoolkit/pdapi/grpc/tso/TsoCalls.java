@@ -1,5 +1,6 @@
 package org.pdtoolkit.pdapi.grpc.tso;
 
+import io.grpc.Channel;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -7,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import java.util.function.Function;
 import org.pdtoolkit.net.port.WireStream;
 import org.pdtoolkit.pdapi.grpc.Headers;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
@@ -39,7 +40,7 @@ public final class TsoCalls implements PdCalls {
     private final ScheduledExecutorService timer;
     private final TsoCounters counters;
     private final Tuning tuning;
-    private final MemberChannels channels;
+    private final Function<String, Channel> channels;
     private final Set<TsoStream> served = ConcurrentHashMap.newKeySet();
     private final Headers headers = new Headers();
 
@@ -47,7 +48,7 @@ public final class TsoCalls implements PdCalls {
      * Creates the handler.
      *
      * @param timer schedules the retries of requests that must wait; these tasks are short
-     * @param channels leads to the next leader
+     * @param channels returns the channel to the next leader, given its client URL
      */
     public TsoCalls(
             PdCluster cluster,
@@ -57,7 +58,7 @@ public final class TsoCalls implements PdCalls {
             ScheduledExecutorService timer,
             TsoCounters counters,
             Tuning tuning,
-            MemberChannels channels) {
+            Function<String, Channel> channels) {
         this.channels = channels;
         change.onSuccessor(() -> served.forEach(TsoStream::onSuccessor));
         this.cluster = cluster;

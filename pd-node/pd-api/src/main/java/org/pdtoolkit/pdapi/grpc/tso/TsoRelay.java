@@ -10,9 +10,9 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.auth.Credentials;
-import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
@@ -31,11 +31,11 @@ final class TsoRelay {
     private static final Metadata.Key<String> RELAYED =
             Metadata.Key.of("pd-tso-relayed", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final MemberChannels channels;
+    private final Function<String, Channel> channels;
     private final ServerCall<?, ?> call;
     private final Metadata received;
 
-    TsoRelay(MemberChannels channels, ServerCall<?, ?> call, Metadata received) {
+    TsoRelay(Function<String, Channel> channels, ServerCall<?, ?> call, Metadata received) {
         this.channels = channels;
         this.call = call;
         this.received = received;
@@ -55,7 +55,7 @@ final class TsoRelay {
         try {
             channel =
                     ClientInterceptors.intercept(
-                            channels.to(leader.clientUrls().get(0)),
+                            channels.apply(leader.clientUrls().get(0)),
                             MetadataUtils.newAttachHeadersInterceptor(metadata));
         } catch (IllegalArgumentException unusable) {
             return CompletableFuture.completedFuture(null);

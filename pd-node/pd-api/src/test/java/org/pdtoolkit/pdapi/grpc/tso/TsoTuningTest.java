@@ -68,7 +68,7 @@ class TsoTuningTest {
                                         timer,
                                         new TsoCounters(),
                                         tuning,
-                                        new MemberChannels(Optional.empty())))) {
+                                        new MemberChannels(Optional.empty())::to))) {
             ManagedChannel channel = ClientPorts.channel(port);
             try {
                 BlockingClientCall<TsoRequest, TsoResponse> call =

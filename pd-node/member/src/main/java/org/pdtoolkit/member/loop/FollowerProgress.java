@@ -1,0 +1,77 @@
+package org.pdtoolkit.member.loop;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.kv.KvError;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.member.group.GroupState;
+import org.pdtoolkit.raft.RaftNode;
+import org.pdtoolkit.raft.Role;
+import org.pdtoolkit.raft.Status;
+
+/** The leader's view of its followers. Not thread-safe; use only on the consensus thread. */
+final class FollowerProgress {
+    /** Percentage of the leader's log that a learner must have to be promoted, as in etcd. */
+    private static final int READY_PERCENT = 90;
+
+    private final NodeContext context;
+    private final RaftNode raft;
+    private final GroupState state;
+    private final Map<Long, Long> lastActive = new HashMap<>();
+
+    FollowerProgress(NodeContext context, RaftNode raft, GroupState state) {
+        this.context = context;
+        this.raft = raft;
+        this.state = state;
+    }
+
+    void checkCaughtUp(long learner, CompletableFuture<Void> answer) {
+        long match = -1;
+        long own = 0;
+        for (Status.PeerProgress peer : raft.status().progress()) {
+            match = peer.id() == learner ? peer.match() : match;
+            own = peer.id() == raft.id() ? peer.match() : own;
+        }
+        if (raft.role() != Role.LEADER) {
+            answer.completeExceptionally(new KvException(KvError.NOT_LEADER));
+        } else if (match < 0) {
+            answer.completeExceptionally(new KvException(KvError.MEMBER_NOT_FOUND));
+        } else if (match * 100 < own * READY_PERCENT) {
+            answer.completeExceptionally(new KvException(KvError.LEARNER_NOT_READY));
+        } else {
+            answer.complete(null);
+        }
+    }
+
+    /**
+     * Publishes the peers that were active within the last election timeout. Keeps its own
+     * timestamps, because the Raft core resets its recentActive flags at every quorum check.
+     */
+    void publishActivity() {
+        long now = context.now();
+        for (Status.PeerProgress peer : raft.status().progress()) {
+            if (peer.recentActive()) {
+                lastActive.put(peer.id(), now);
+            }
+        }
+        long timeout = context.options().electionTimeoutMillis() * 1_000_000L;
+        lastActive.values().removeIf(seen -> now - seen > timeout);
+        state.activePeers(Set.copyOf(lastActive.keySet()));
+    }
+
+    /** Returns the voter with the longest log among those that can win an election, or null. */
+    Status.PeerProgress heir() {
+        Status.PeerProgress heir = null;
+        for (Status.PeerProgress peer : raft.status().progress()) {
+            if (!peer.learner()
+                    && peer.recentActive()
+                    && !state.isPeerCutOff(peer.id())
+                    && (heir == null || peer.match() > heir.match())) {
+                heir = peer;
+            }
+        }
+        return heir;
+    }
+}
