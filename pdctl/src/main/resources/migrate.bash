@@ -133,8 +133,8 @@ host_stop() {
     systemctl reset-failed "$1" 2>/dev/null || true
 }
 
-# Keeps the regions from standard input for pd-node. If it can stand by already, waits until it is
-# warm: host_stage UNIT DATA_DIR.
+# Keeps the regions from standard input for pd-node. If it can stand by already, waits until it has
+# read them: host_stage UNIT DATA_DIR.
 host_stage() {
     host_find "$2"
     cat >"$path.regions"
@@ -489,14 +489,15 @@ rehearse() {
     each check_host "$source"
     save_pd_server
     ctl migrate check --heap "${MIGRATE_HEAP:-$(sort -n "$work"/heap.* | head -n 1)MiB}" -o table \
-        ${tiup_cluster:+--tiup "$tiup_cluster" --package "$tiup_package"}
+        ${pd_version:+--pd-version "$pd_version"} ${tiup_cluster:+--tiup "$tiup_cluster" --package "$tiup_package"}
     each prepare_host "$target"
     log "trying a restore for $target"
     quietly record ctl migrate record "$work/rehearsal.json"
     save_regions
     quietly save ctl snapshot save "$work/rehearsal.snapshot"
     coproc builder {
-        pd-node snapshot restore-members --for "$target" --output "$work/build" --token "$token" "${members[@]}"
+        pd-node snapshot restore-members --for "$target" --output "$work/build" --token "$token" \
+            ${pd_version:+--pd-version "$pd_version"} "${members[@]}"
     }
     build "$work/rehearsal.snapshot"
     rm -r "$work/build" "$work"/rehearsal.*
@@ -556,7 +557,7 @@ finish() {
     quorum enable_unit "$target"
     [[ $deployment != tiup ]] || quorum drop_program
     await_members
-    quietly priority ctl migrate set-priorities "$work/$token.json" ${missing[@]+"${missing[@]}"}
+    quietly priority ctl migrate set-priorities "$work/$token.json" ${missing[@]+"${missing[@]}"} --wait "$wait_limit"
     if [[ $phase == verifying ]]; then
         ctl migrate verify "$work/$token.json" --wait "$wait_limit" -o table || code=$?
         ((code != 0)) || enter completing

@@ -269,7 +269,7 @@ class MigrateTest {
             stores routes | v1/stores | {'stores' | not JSON
             features   | v1/config | plaintext | aes128-ctr
             features   | v1/config | 'enable-local-tso':false | 'enable-local-tso':true
-            schedulers | v1/schedulers | evict-leader | split-bucket
+            schedulers | v1/schedulers | evict-leader | user-plugin
             settings   | v1/config | 'newer-setting':1 | 'newer-setting':2
             """)
     void checkBlocks(String check, String path, String from, String to) {
@@ -659,5 +659,35 @@ class MigrateTest {
 
         assertEquals(0, run("snapshot", "save", file.toString(), "--fenced-term", "3").exit());
         assertTrue(Files.exists(file));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"v6.1.7", "v7.4.0", "v9.0.0", "v10.1.0", "custom"})
+    void anUnsupportedReleaseIsRefusedInBothDirections(String version) {
+        serve("v1/version", "{'version':'" + version + "'}");
+        assertFailed(7, run("migrate", "check"), "release");
+        assertEquals(7, run("migrate", "plan", "--unit", "pd").exit());
+        serve("v1/members/elections", "[]");
+        assertFailed(7, run("migrate", "check", "--pd-version", version), "release");
+        serve("v1/schedulers", "['balance-range-scheduler']");
+        assertFailed(7, run("migrate", "check", "--pd-version", "v8.5.3"), "release");
+        assertFailed(0, run("migrate", "check", "--pd-version", "v8.5.4"));
+    }
+
+    @Test
+    void verifyWaitsThroughALeaderChange() {
+        String file = record();
+        AtomicLong failures = new AtomicLong(2);
+        members.get(0)
+                .on(
+                        "AllocID",
+                        call -> {
+                            if (failures.getAndDecrement() > 0) {
+                                call.end(2, "the lease has expired");
+                            } else {
+                                call.reply(proto(2, 99));
+                            }
+                        });
+        assertFailed(0, run("migrate", "verify", file, "--wait", "5m"));
     }
 }

@@ -178,7 +178,9 @@ public final class ConfigSchema {
                     .doc(
                             "PD version that this member reports to clients. TiDB Lightning"
                                     + " rejects a PD whose major version is above its own. Changes"
-                                    + " no other behavior; use the same value on all members.")
+                                    + " no other behavior; use the same value on all members."
+                                    + " With the default, a cluster that has moved from a release"
+                                    + " of pd-server reports that release.")
                     .register(LIST::add);
 
     // ---- Discovery

@@ -73,7 +73,13 @@ final class ClusterWiring implements Wiring {
     /** Delays the JVM warm-up so that it does not compete with startup for the CPU. */
     private static final int WARM_UP_MILLIS = 5_000;
 
+    private static final int VERSION_MILLIS = 5_000;
+
     private final NodeContext node;
+
+    /** Refreshed, because a member that joins a moved cluster gets the version with the data. */
+    private volatile String announcedVersion;
+
     private final PlacementDriver placement;
     private final RegionPersister disk;
     private final ClusterAssembly assembly;
@@ -112,6 +118,7 @@ final class ClusterWiring implements Wiring {
 
     ClusterWiring(NodeContext node, PlacementDriver placement, ReplicatedKv store, History events) {
         this.node = node;
+        announcedVersion = node.announcedVersion();
         this.placement = placement;
         disk = new RegionPersister(node.runtime().regionStore());
         assembly =
@@ -141,7 +148,7 @@ final class ClusterWiring implements Wiring {
                         cluster,
                         surveys::execute,
                         SystemClock.INSTANCE::monotonicNanos,
-                        node.config()::announcedVersion);
+                        () -> announcedVersion);
         heartbeats = new HeartbeatMetrics(node.metrics(), this::address);
         streams.listener(heartbeats::sent);
         streams.bindListener(heartbeats::onStreamBound);
@@ -269,13 +276,15 @@ final class ClusterWiring implements Wiring {
 
     @Override
     public List<HttpEndpoints> endpoints() {
-        NodeInfo info =
-                new NodeInfo(
-                        node.config().name(),
-                        node.config().announcedVersion(),
-                        BuildId.CURRENT,
-                        PlacementWiring.NO_BUILD,
-                        SystemClock.INSTANCE.wallMillis() / 1_000);
+        long started = SystemClock.INSTANCE.wallMillis() / 1_000;
+        Supplier<NodeInfo> info =
+                () ->
+                        new NodeInfo(
+                                node.config().name(),
+                                announcedVersion,
+                                BuildId.CURRENT,
+                                PlacementWiring.NO_BUILD,
+                                started);
         return List.of(
                 new ClusterEndpoints(placement, info, this::maxReplicas),
                 new FailureEndpoints(placement, new InvalidRecords(cluster)));
@@ -288,6 +297,7 @@ final class ClusterWiring implements Wiring {
 
     @Override
     public void start() {
+        every(VERSION_MILLIS, () -> announcedVersion = node.announcedVersion());
         disk.start(cluster::restore);
         assembly.start();
 

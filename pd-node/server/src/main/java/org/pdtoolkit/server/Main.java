@@ -157,12 +157,9 @@ public final class Main {
      */
     private static AutoCloseable start(
             NodeConfig config, ServiceManager manager, ConfigReloader reloader) {
-        Standby.Server server =
-                new Standby.Server(
-                        manager::waiting,
-                        trial -> PdNode.start(trial, failure -> {}),
-                        Logging::muted);
-        Optional<CompletableFuture<RegionIndex>> carried = Standby.await(config.dataDir(), server);
+
+        Optional<CompletableFuture<RegionIndex>> carried =
+                Standby.await(config.dataDir(), manager::waiting);
         EtcdLayout.refuseForeign(config.dataDir());
         boolean wanted = config.proxy().mode() != NodeConfig.ProxyMode.OFF;
         ProxyNode.Usage usage = ProxyNode.usage(config.dataDir());

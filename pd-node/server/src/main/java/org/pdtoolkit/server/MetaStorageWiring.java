@@ -8,6 +8,7 @@ import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.metastorage.AuthenticatedKv;
 import org.pdtoolkit.pdapi.grpc.metastorage.GlobalConfigCalls;
 import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
+import org.pdtoolkit.units.PdRelease;
 
 /** Wires up MetaStorage and global config, PD's APIs that expose the key-value store directly. */
 final class MetaStorageWiring implements Wiring {
@@ -32,6 +33,10 @@ final class MetaStorageWiring implements Wiring {
 
     @Override
     public List<PdCalls> calls() {
-        return List.of(new GlobalConfigCalls(clientKv, placement.cluster()::clusterId));
+        return List.of(
+                new GlobalConfigCalls(
+                        clientKv,
+                        placement.cluster()::clusterId,
+                        () -> placement.clusterHas(PdRelease.Trait.GLOBAL_CONFIG_VALUE)));
     }
 }

@@ -44,6 +44,7 @@ import org.pdtoolkit.server.observe.NodeMetrics;
 import org.pdtoolkit.server.observe.PlacementMetrics;
 import org.pdtoolkit.server.settings.FileSettings;
 import org.pdtoolkit.server.settings.SettingsSeed;
+import org.pdtoolkit.units.PdRelease;
 import org.pdtoolkit.wire.pdpb.Member;
 
 /**
@@ -93,7 +94,7 @@ final class PlacementWiring implements Wiring {
         }
         memberClient = new MemberClient(node.tls());
         counters.register(node.metrics());
-        NodeMetrics.registerPd(node.metrics(), driver, node.config().announcedVersion());
+        NodeMetrics.registerPd(node.metrics(), driver, node.announcedVersion());
         metrics = new PlacementMetrics(node.metrics(), driver, driver);
     }
 
@@ -113,11 +114,15 @@ final class PlacementWiring implements Wiring {
                 Bytes.wrap(self.toByteArray()),
                 PlacementWiring::memberIdOf,
                 deployPath(),
-                config.announcedVersion(),
+                node.announcedVersion(),
                 BuildId.CURRENT,
                 config.localTso(),
                 config.zone(),
                 new SecureRandom()::nextLong);
+    }
+
+    boolean clusterHas(PdRelease.Trait trait) {
+        return node.clusterHas(trait);
     }
 
     private PlacementDriver driver(NodeRuntime runtime) {

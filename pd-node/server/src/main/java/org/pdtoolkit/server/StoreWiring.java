@@ -7,6 +7,7 @@ import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreHeartbeats;
 import org.pdtoolkit.cluster.store.StoreQueries;
+import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.store.BootstrapCalls;
@@ -14,11 +15,13 @@ import org.pdtoolkit.pdapi.grpc.store.StoreCalls;
 import org.pdtoolkit.pdapi.grpc.tso.ClusterTimestampCalls;
 import org.pdtoolkit.pdapi.http.MemberClient;
 import org.pdtoolkit.pdapi.http.store.LimitEndpoints;
+import org.pdtoolkit.pdapi.http.store.LimitSceneEndpoints;
 import org.pdtoolkit.pdapi.http.store.MinResolvedTsEndpoints;
 import org.pdtoolkit.pdapi.http.store.ProgressEndpoints;
 import org.pdtoolkit.pdapi.http.store.RecoveryEndpoints;
 import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
 import org.pdtoolkit.pdapi.http.store.StoreMaintenanceEndpoints;
+import org.pdtoolkit.pdapi.http.store.TrendEndpoints;
 import org.pdtoolkit.pdapi.storeconfig.StoreConfigSync;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
@@ -68,10 +71,17 @@ final class StoreWiring implements Wiring {
         return List.of(
                 new StoreEndpoints(bootstrap, queries, changes),
                 new LimitEndpoints(bootstrap, changes),
+                new LimitSceneEndpoints(bootstrap),
                 new StoreMaintenanceEndpoints(
                         bootstrap,
                         new MaintenanceRequests(scheduling, cluster.readPool().executor())),
                 new ProgressEndpoints(bootstrap, queries),
+                new TrendEndpoints(
+                        bootstrap,
+                        scheduling,
+                        queries,
+                        new GoTimes(clock::wallMillis, clock::monotonicMillis),
+                        clock::wallMillis),
                 new RecoveryEndpoints(
                         bootstrap,
                         new RecoveryRequests(scheduling, stores, clock::wallNanos),

@@ -31,6 +31,8 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
     /** The type of the only scheduler that the releases have, and master and pd-node lack. */
     public static final String SPLIT_BUCKET = "split-bucket";
 
+    public static final String SPLIT_BUCKET_NAME = SPLIT_BUCKET + "-scheduler";
+
     /** The names under which older releases report and store settings, by current name. */
     public static final Map<String, String> OLD_SETTING_NAMES =
             Map.of(
@@ -51,6 +53,10 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
                     "random-merge",
                     "shuffle-hot-region",
                     "shuffle-leader");
+
+    /** The names of the schedulers without settings, whose record is the JSON value null. */
+    public static final Set<String> SCHEDULERS_WITH_NULL_RECORD =
+            Set.of(SPLIT_BUCKET_NAME, "transfer-witness-leader-scheduler");
 
     private static final Pattern VERSION =
             Pattern.compile("v?(\\d{1,9})\\.(\\d{1,9})\\.(\\d{1,9})([-+].*)?");
@@ -103,8 +109,12 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
         BALANCE_METRICS_BY_PAIR("6.5.0", "8.5.7"),
         /** The PD board may read balance moves by store and direction; 8.5.7 does. */
         BALANCE_METRICS_BY_STORE("8.5.4"),
+        /** A new leader sets flow-round-by-digit to 127 unless trace-region-flow is stored. */
+        RESETS_FLOW_ROUNDING("8.1.0", "8.5.0"),
         /** Has the resource manager. */
         RESOURCE_GROUPS("7.1.0"),
+        /** Ignores the list entry and the record of a scheduler that it lacks. */
+        SKIPS_UNKNOWN_SCHEDULERS("8.5.0"),
         /** The hot region scheduler knows the priority {@code cpu}. */
         CPU_PRIORITY("8.5.7"),
         /** Has txn safe points and global GC barriers, not only service safe points. */
@@ -141,7 +151,14 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
     public static boolean isDevelopmentBuild(String version) {
         return parse(version)
                 .map(release -> release.equals(MASTER) && version.contains("-"))
-                .orElse(true);
+                .orElse(version.matches("|None|[0-9a-f]{7,40}(-dirty)?"));
+    }
+
+    /** Returns the release to assume in a move from or to a version; empty if unsupported. */
+    public static Optional<PdRelease> forMove(String version) {
+        return isDevelopmentBuild(version)
+                ? Optional.of(MASTER)
+                : parse(version).filter(PdRelease::isSupported);
     }
 
     /** Returns the supported releases for a message, as in "6.5, 7.1". */

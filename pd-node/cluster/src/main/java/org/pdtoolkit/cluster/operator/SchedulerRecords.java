@@ -20,6 +20,7 @@ import org.pdtoolkit.schedule.scheduler.SchedulerRequestException;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.scheduler.SchedulerValidator;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
+import org.pdtoolkit.units.PdRelease;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.RequestErrors;
@@ -98,6 +99,9 @@ public final class SchedulerRecords implements RecordReader {
             // For balance-range, PD stores a bare array of jobs. Wrap it in an object like the
             // other schedulers' configurations.
             json = Collections.singletonMap("jobs", json);
+        }
+        if (json == null && PdRelease.SCHEDULERS_WITH_NULL_RECORD.contains(name)) {
+            return Map.of();
         }
         if (!(json instanceof Map<?, ?> config)) {
             throw new IllegalArgumentException("expected a JSON object");

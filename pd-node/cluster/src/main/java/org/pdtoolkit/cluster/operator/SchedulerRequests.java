@@ -12,6 +12,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.scheduler.Diagnosis;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
+import org.pdtoolkit.units.PdRelease;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
@@ -96,7 +97,8 @@ public final class SchedulerRequests {
     }
 
     public CompletableFuture<String> remove(String name) {
-        return cluster.change(state -> persist(state.schedulers().remove(name)));
+        return cluster.change(
+                state -> persist(state.schedulers().remove(PdRelease.currentSchedulerName(name))));
     }
 
     /** Removes a store from evict-leader-scheduler or grant-leader-scheduler. */
@@ -106,11 +108,18 @@ public final class SchedulerRequests {
 
     /** Returns a copy of a scheduler's configuration as a JSON tree, or null if it has none. */
     public CompletableFuture<Object> config(String name) {
-        return cluster.query(state -> state.schedulers().get(name).apiConfig());
+        return cluster.query(
+                state -> state.schedulers().get(PdRelease.currentSchedulerName(name)).apiConfig());
     }
 
     public CompletableFuture<String> configure(String name, SchedulerOptions options) {
-        return cluster.change(state -> persist(state.schedulers().configure(name, options.json())));
+        return cluster.change(
+                state ->
+                        persist(
+                                state.schedulers()
+                                        .configure(
+                                                PdRelease.currentSchedulerName(name),
+                                                options.json())));
     }
 
     /**
@@ -132,7 +141,7 @@ public final class SchedulerRequests {
     public CompletableFuture<Void> pause(String name, long seconds) {
         return cluster.query(
                 state -> {
-                    state.schedulers().pause(name, seconds);
+                    state.schedulers().pause(PdRelease.currentSchedulerName(name), seconds);
                     return null;
                 });
     }

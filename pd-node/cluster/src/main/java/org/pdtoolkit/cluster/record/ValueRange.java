@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.schedule.rule.RuleLimits;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.units.GoDuration;
+import org.pdtoolkit.units.PdRelease;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ConfigErrors;
 import org.pdtoolkit.wire.JsonTree;
@@ -249,7 +250,8 @@ public record ValueRange(
     private static boolean isScheduler(Object item) {
         return item instanceof Map<?, ?> fields
                 && fields.get("type") instanceof String type
-                && SchedulerType.ofListed(type).isPresent();
+                && (SchedulerType.ofListed(type).isPresent()
+                        || type.equals(PdRelease.SPLIT_BUCKET));
     }
 
     private static boolean isMetaServiceGroup(String id, Object addresses) {

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.NodeInfo;
@@ -35,7 +36,7 @@ public final class ClusterEndpoints implements HttpEndpoints {
                     .withZone(ZoneOffset.UTC);
 
     private final PdCluster cluster;
-    private final NodeInfo node;
+    private final Supplier<NodeInfo> node;
     private final IntSupplier maxReplicas;
 
     /**
@@ -43,7 +44,7 @@ public final class ClusterEndpoints implements HttpEndpoints {
      *
      * @param maxReplicas returns {@code replication.max-replicas}
      */
-    public ClusterEndpoints(PdCluster cluster, NodeInfo node, IntSupplier maxReplicas) {
+    public ClusterEndpoints(PdCluster cluster, Supplier<NodeInfo> node, IntSupplier maxReplicas) {
         this.cluster = cluster;
         this.node = node;
         this.maxReplicas = maxReplicas;
@@ -52,7 +53,7 @@ public final class ClusterEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         HttpReply here =
-                HttpReply.empty(200).with(PdApi.MEMBER_NAME, PdApi.headerValue(node.name()));
+                HttpReply.empty(200).with(PdApi.MEMBER_NAME, PdApi.headerValue(node.get().name()));
         HttpEndpoint ping = (call, variables) -> done(here);
         router.add("GET", PdApi.V1 + "/cluster", this::cluster)
                 .add(Router.ANY, PdApi.V1 + "/cluster/status", this::clusterStatus)
@@ -91,7 +92,7 @@ public final class ClusterEndpoints implements HttpEndpoints {
                 HttpResponses.json(
                         json -> {
                             json.writeStartObject();
-                            json.writeStringField("version", node.version());
+                            json.writeStringField("version", node.get().version());
                             json.writeStringField("build_time", "");
                             json.writeStringField("hash", "");
                             json.writeStringField("branch", "");
@@ -104,10 +105,11 @@ public final class ClusterEndpoints implements HttpEndpoints {
                 HttpResponses.json(
                         json -> {
                             json.writeStartObject();
-                            json.writeStringField("build_ts", node.buildTime());
-                            json.writeStringField("version", node.version());
-                            json.writeStringField("git_hash", node.gitHash());
-                            json.writeNumberField("start_timestamp", node.startTimestampSeconds());
+                            json.writeStringField("build_ts", node.get().buildTime());
+                            json.writeStringField("version", node.get().version());
+                            json.writeStringField("git_hash", node.get().gitHash());
+                            json.writeNumberField(
+                                    "start_timestamp", node.get().startTimestampSeconds());
                             json.writeStringField("kernel_type", "Classic");
                             json.writeEndObject();
                         }));

@@ -38,6 +38,7 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /** Tests the GC, keyspace, global config and MetaStorage RPCs through a gRPC client. */
 class DataCallsTest {
+    private volatile boolean oldClients;
     private static final long NOW = 1_700_000_000_000L;
 
     private final MemoryKv kv = new MemoryKv();
@@ -56,7 +57,8 @@ class DataCallsTest {
                             new LegacyGcCalls(safePoints, placement),
                             new GlobalConfigCalls(
                                     new AuthenticatedKv(kv, new NoAuthentication()),
-                                    placement::clusterId),
+                                    placement::clusterId,
+                                    () -> oldClients),
                             new KeyspaceCalls(
                                     new PdChecks(placement, placement), keyspaces, kv, kv)),
                     new MetaStorageService(placement, placement, kv));
@@ -318,5 +320,32 @@ class DataCallsTest {
                         port.stream(
                                 KeyspaceGrpc.getWatchKeyspacesMethod(),
                                 "header { cluster_id: 4 }")));
+    }
+
+    @Test
+    void globalConfigServesResourceGroupsOnlyForReading() throws InterruptedException {
+        String path = "config_path: 'resource_group/settings' ";
+        kv.with("resource_group/settings/a", "x");
+        String item = "{ name: \"resource_group/settings/a\" payload: \"x\" }";
+        assertTrue(port.call(PDGrpc.getLoadGlobalConfigMethod(), path).contains(item));
+        assertTrue(
+                port.stream(PDGrpc.getWatchGlobalConfigMethod(), path + "revision: 1")
+                        .take()
+                        .contains(item));
+        assertTrue(
+                port.call(PDGrpc.getStoreGlobalConfigMethod(), path + "changes { name: 'a' }")
+                        .startsWith("INVALID_ARGUMENT"));
+    }
+
+    @Test
+    void theOldestClientsGetGlobalConfigAsAValue() {
+        oldClients = true;
+        port.call(
+                PDGrpc.getStoreGlobalConfigMethod(),
+                "changes { name: 'a' value: '1' } changes { name: 'b' payload: '\\377' }");
+        assertEquals(
+                "items { name: \"a\" value: \"1\" payload: \"1\" }"
+                        + " items { name: \"b\" payload: \"\\377\" }",
+                port.call(PDGrpc.getLoadGlobalConfigMethod(), "names: 'a' names: 'b'"));
     }
 }

@@ -54,6 +54,9 @@ public final class KeyPath {
     /** "true" once the configuration has been initialized from a member's configuration file. */
     public static final String CONFIG_SEEDED = "config_seeded";
 
+    /** The version of the pd-server release from which the cluster has moved, as in v8.5.3. */
+    public static final String MOVED_FROM = "moved_from";
+
     /** All temporary settings with their expiry times, as JSON. */
     public static final String CONFIG_TTL = "config_ttl";
 
@@ -105,6 +108,9 @@ public final class KeyPath {
 
     /** Path prefix of the GC safe points of keyspaces; see {@link #gcSafePointPath}. */
     public static final String KEYSPACE_GC_SAFE_POINTS = "keyspaces/gc_safe_point/";
+
+    /** Path prefix of the GC barriers of all keyspaces. */
+    public static final String KEYSPACE_GC_BARRIERS = "keyspaces/service_safe_point/";
 
     /**
      * Path prefix of the GC barriers (service safe points) of unified GC, stored as JSON by barrier
@@ -273,7 +279,7 @@ public final class KeyPath {
 
     /** Returns the counterpart of {@link #GC_BARRIERS} for a keyspace with keyspace-level GC. */
     public static String gcBarriersPath(long keyspaceId) {
-        return "keyspaces/service_safe_point/" + paddedKeyspace(keyspaceId) + '/';
+        return KEYSPACE_GC_BARRIERS + paddedKeyspace(keyspaceId) + '/';
     }
 
     /** Returns the counterpart of {@link #TXN_SAFE_POINT} for a keyspace with keyspace-level GC. */
@@ -344,6 +350,11 @@ public final class KeyPath {
     /** Returns the key for a member's version, a string. */
     public Bytes binaryVersion(long memberId) {
         return member(memberId, "binary_version");
+    }
+
+    /** Returns whether a key below {@link #members} is a {@link #binaryVersion}. */
+    public static boolean isBinaryVersion(Bytes key) {
+        return key.toUtf8().endsWith("/binary_version");
     }
 
     /** Returns the key for a member's leader priority, a decimal string. */

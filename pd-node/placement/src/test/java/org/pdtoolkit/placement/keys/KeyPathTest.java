@@ -24,6 +24,8 @@ class KeyPathTest {
             DR_STATE replication_mode/dr-auto-sync
             CONFIG config
             CONFIG_SEEDED config_seeded
+            MOVED_FROM moved_from
+            KEYSPACE_GC_BARRIERS keyspaces/service_safe_point/
             CONFIG_TTL config_ttl
             STORE_MAINTENANCE store_maintenance/
             SCHEDULER_CONFIGS scheduler_config/

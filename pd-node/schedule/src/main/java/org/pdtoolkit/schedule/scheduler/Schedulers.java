@@ -18,6 +18,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.scheduler.Diagnosis.Status;
 import org.pdtoolkit.schedule.scheduler.Diagnosis.Verdict;
 import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
+import org.pdtoolkit.units.PdRelease;
 
 /**
  * Runs each scheduler at its interval and submits the resulting operators to the operator queue.
@@ -136,7 +137,8 @@ public final class Schedulers {
         Set<String> wanted = new HashSet<>();
         for (Entry entry : list) {
             SchedulerType type = SchedulerType.ofListed(entry.type()).orElse(null);
-            if (entry.disabled()) {
+            // The entry of split-bucket is kept only for the way back to pd-server.
+            if (entry.disabled() || entry.type().equals(PdRelease.SPLIT_BUCKET)) {
                 continue;
             }
             if (type == null) {

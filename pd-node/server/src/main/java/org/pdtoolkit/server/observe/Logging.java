@@ -92,17 +92,6 @@ public final class Logging {
         context.updateLoggers();
     }
 
-    /** Runs a task, and drops all but fatal entries meanwhile. */
-    public static void muted(Runnable task) {
-        String before = level();
-        setLevel("fatal");
-        try {
-            task.run();
-        } finally {
-            setLevel(before);
-        }
-    }
-
     /** Returns the level of the node's own entries, in lower case. */
     public static String level() {
         return LoggerContext.getContext(false)

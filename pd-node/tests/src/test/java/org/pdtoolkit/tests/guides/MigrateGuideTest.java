@@ -18,18 +18,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.units.PdRelease;
 
 /**
  * Moves three members of pd-server to pd-node and back, with simulated stores and under {@link
  * MigrationLoad}, and prints the pause of each move.
  *
  * <p>The environment variables {@code PD_SERVER} and {@code ETCDUTL} are the absolute paths of
- * those programs. {@code -Dmigrate.pause-ms} (45000, the lease) is the longest pause that passes.
- * {@code -Dmigrate.regions} (12) is the number of regions. As with TiKV, an idle region reports
- * only once a minute, so a move passes only if it carries the routes.
+ * those programs. {@code PD_SERVERS} may list several binaries instead, separated by colons. {@code
+ * -Dmigrate.pause-ms} (45000, the lease) is the longest pause that passes. {@code
+ * -Dmigrate.regions} (12) is the number of regions. As with TiKV, an idle region reports only once
+ * a minute, so a move passes only if it carries the routes.
  */
 @Timeout(1_800)
 class MigrateGuideTest {
@@ -138,7 +142,43 @@ class MigrateGuideTest {
             for n in 1 2; do on $n host_stop "$(unit_of $n "$target")"; done
             """;
 
-    private final String pdServer = System.getenv().getOrDefault("PD_SERVER", "");
+    /** Adds the schedulers whose records differ between releases, and runs pdctl's tasks. */
+    private static final String TASKS =
+            """
+            pdctl scheduler add label-scheduler
+            curl -sSf "${PD_ADDR%%,*}/pd/api/v1/schedulers" \\
+                -d '{"name":"scatter-range","range_name":"t1","start_key":"a","end_key":"b"}'
+            pdctl config set leader-schedule-limit 7
+            store=$(pdctl store --jq '[.stores[].store.id] | max')
+            pdctl store weight "$store" 2 3
+            pdctl store maintenance begin "$store"
+            pdctl store maintenance end "$store"
+            pdctl config export >settings.yaml
+            pdctl config diff settings.yaml
+            pdctl debug bundle bundle.zip
+            pdctl doctor >doctor.out || grep -q quorum doctor.out
+            """;
+
+    /** Saves the records and responses that the tests named {@code ReleaseSamplesTest} read. */
+    private static final String SAMPLES =
+            """
+            to=src/test/testdata/releases/$VERSION.txt
+            for path in config scheduler_config/ member/; do
+                etcdctl --endpoints "$PD_ADDR" get --prefix "/pd/$(pdctl cluster --jq .id)/$path"
+            done | paste -d ' ' - - | cut -d / -f 4- | grep -vE '^member/.*(_path|_hash) ' |
+                install -Dm 644 /dev/stdin "$ROOT/pd-node/tools/$to"
+            curl -sSf "${PD_ADDR%%,*}/pd/api/v1/config/default" |
+                grep -vE '"(name|data-dir|initial-cluster|job)":' >default.json
+            """;
+
+    private static final String RESPONSES =
+            """
+            for file in default before moved returned; do tr -d '\\n' <$file.json; echo; done |
+                tr -s ' ' | install -Dm 644 /dev/stdin \\
+                    "$ROOT/pdctl/src/test/testdata/releases/$VERSION.txt"
+            """;
+
+    private String pdServer = pdServers().get(0);
     private GuideHost host;
 
     /** The files of the clients; empty for a plaintext cluster. */
@@ -163,6 +203,55 @@ class MigrateGuideTest {
     void stop() {
         if (host != null) {
             host.close();
+        }
+    }
+
+    static List<String> pdServers() {
+        String one = System.getenv().getOrDefault("PD_SERVER", "");
+        return List.of(System.getenv().getOrDefault("PD_SERVERS", one).split(":", -1));
+    }
+
+    @ParameterizedTest
+    @MethodSource("pdServers")
+    void eachReleaseMovesAndReturns(String binary) {
+        pdServer = binary;
+        List<String> urls = startPd("pd-server@pd%d", 0);
+        NodeProcess stores =
+                host.startStores(
+                        "--stores=4",
+                        "--regions=12",
+                        "--region-heartbeat=2",
+                        "--pd=" + String.join(",", urls));
+        host.await("pdctl scheduler show | grep balance-hot-region-scheduler");
+        String version = "curl -sSf \"${PD_ADDR%%,*}/pd/api/v1/version\" | cut -sd '\"' -f 4";
+        host.run("ROOT='" + GuideHost.ROOT + "' VERSION=$(" + version + ")");
+        host.run(TASKS);
+        boolean rewrite = Boolean.getBoolean("testdata.rewrite");
+        if (rewrite) {
+            host.run(SAMPLES);
+        }
+        String schedulers = "pdctl scheduler show --jq sort";
+        host.run(schedulers + " >schedulers; pdctl migrate record before.json");
+        String announced = host.run(version).strip();
+        host.guide("migrate.md").run("Plan for systemd");
+
+        String move = host.run("bash migrate.sh move");
+        System.out.println(move);
+        assertTrue(move.contains("pd-node can load every stored record"), move);
+        if (!PdRelease.isDevelopmentBuild(announced)) {
+            assertEquals(announced, host.run(version).strip());
+        }
+        host.run("pdctl config export >moved.yaml; pdctl config diff moved.yaml");
+        host.run("pdctl config set region-schedule-limit 99");
+        host.run("pdctl config set region-schedule-limit 2048; pdctl migrate record moved.json");
+
+        System.out.println(host.run("bash migrate.sh back"));
+        host.await(schedulers + " | diff schedulers -");
+        // Some releases refuse every change while the stored list has an unknown scheduler.
+        host.run("pdctl migrate record returned.json; pdctl config set region-schedule-limit 99");
+        assertTrue(stores.isAlive(), stores::output);
+        if (rewrite) {
+            host.run(RESPONSES);
         }
     }
 

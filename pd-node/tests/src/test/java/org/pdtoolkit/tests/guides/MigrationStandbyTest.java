@@ -53,8 +53,8 @@ class MigrationStandbyTest {
 
             String logs = host.run("cat \"$GUIDE_HOST\"/run/pd-node@*.log");
             assertEquals(3, logs.split("the migration has provided the data", -1).length - 1, logs);
-            assertTrue(logs.contains("warmed up"), logs);
-            // pd-recover takes the cluster id from the log, which must not have the trial's.
+            assertTrue(logs.contains("ready for the data"), logs);
+            // pd-recover takes the cluster id from the log, which must have no other.
             host.run(
                     "test $(grep -ho 'cluster-id=[0-9]*' \"$GUIDE_HOST\"/run/pd*.log | sort -u |"
                             + " wc -l) = 1");

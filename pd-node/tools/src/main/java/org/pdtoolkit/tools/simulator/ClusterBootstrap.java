@@ -5,11 +5,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
+import org.pdtoolkit.wire.pdpb.AllocIDResponse;
 import org.pdtoolkit.wire.pdpb.BootstrapRequest;
 import org.pdtoolkit.wire.pdpb.BootstrapResponse;
 import org.pdtoolkit.wire.pdpb.ErrorType;
@@ -80,17 +82,38 @@ final class ClusterBootstrap {
         }
     }
 
+    /** Returns the first of {@code count} consecutive ids. */
     private long allocateIds(int count) {
-        long last =
-                pd.callWithRetry(
+        return consecutiveIds(
+                count,
+                wanted ->
+                        pd.callWithRetry(
                                 calls ->
                                         calls.allocID(
                                                 AllocIDRequest.newBuilder()
                                                         .setHeader(pd.header())
-                                                        .setCount(count)
-                                                        .build()))
-                        .getId();
-        return last - count + 1;
+                                                        .setCount(wanted)
+                                                        .build())));
+    }
+
+    /**
+     * PD's releases ignore a request's count, and allocate one id. Another client or a new leader
+     * can leave a gap between two such ids, and the range then starts again.
+     */
+    static long consecutiveIds(int count, IntFunction<AllocIDResponse> allocate) {
+        long first = 0;
+        long next = 0;
+        while (next - first < count) {
+            AllocIDResponse response = allocate.apply((int) (count - (next - first)));
+            if (response.getHeader().hasError()) {
+                throw new StoresException(
+                        "PD allocated no id: " + response.getHeader().getError().getMessage());
+            }
+            long start = response.getId() - Math.max(1, response.getCount()) + 1;
+            first = start == next ? first : start;
+            next = response.getId() + 1;
+        }
+        return first;
     }
 
     private Map<String, String> labels(int number) {

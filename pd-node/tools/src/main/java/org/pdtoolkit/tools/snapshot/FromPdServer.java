@@ -1,5 +1,6 @@
 package org.pdtoolkit.tools.snapshot;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +12,7 @@ import org.pdtoolkit.kv.Alarm;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.machine.StoredMeta;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.units.PdRelease;
 
 /**
  * Translates pd-server's records for pd-node.
@@ -40,7 +42,29 @@ record FromPdServer(Map<Long, Long> newIds, Consumer<String> warnings)
         movePriorities(records, keys);
         records.move(
                 keys.of(KeyPath.PD_SERVER_MAINTENANCE_TASK), keys.of(KeyPath.MAINTENANCE_TASK));
-        ConfigDocument.of(records.value(keys.of(KeyPath.CONFIG))).problems().forEach(warnings);
+        ConfigDocument stored = ConfigDocument.of(records.value(keys.of(KeyPath.CONFIG)));
+        stored.problems().forEach(warnings);
+        ConfigDocument config = new ReleaseScheduling(records, keys).fromRelease(stored);
+        // Writing a damaged record again would hide the damage from the leader.
+        if (!stored.replicationInDoubt() && !config.encode().equals(stored.encode())) {
+            records.put(keys.of(KeyPath.CONFIG), config.encode(), 0);
+        }
+        recordRelease(records, keys);
+    }
+
+    /** Records the version of the member that started last. Removed members leave theirs behind. */
+    private static void recordRelease(PdRecords records, KeyPath keys) {
+        records.under(keys.members()).stream()
+                .filter(record -> KeyPath.isBinaryVersion(record.key()))
+                .max(Comparator.comparingLong(KeyValue::modRevision))
+                .flatMap(record -> PdRelease.parse(record.value().toUtf8()))
+                .filter(PdRelease::isSupported)
+                .ifPresent(
+                        release ->
+                                records.put(
+                                        keys.of(KeyPath.MOVED_FROM),
+                                        Bytes.utf8(release.toString()),
+                                        0));
     }
 
     /** A snapshot has no remaining TTLs, so each setting gets its full TTL, as in pd-server. */

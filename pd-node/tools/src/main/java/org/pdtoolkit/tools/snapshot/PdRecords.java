@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.storage.OrderedStore.Pair;
@@ -39,6 +40,9 @@ final class PdRecords {
                         keys.of(KeyPath.KEYSPACE_METAS),
                         keys.of(KeyPath.KEYSPACE_GC_SAFE_POINTS),
                         keys.of(KeyPath.GC_SAFE_POINT),
+                        keys.of(KeyPath.KEYSPACE_GC_BARRIERS),
+                        keys.of(KeyPath.GLOBAL_GC_BARRIERS),
+                        keys.of(KeyPath.MOVED_FROM),
                         keys.of(KeyPath.RECOVERY),
                         keys.allocId(),
                         keys.leader(),
@@ -71,7 +75,8 @@ final class PdRecords {
 
     private static boolean isKept(Bytes key) {
         if (!key.startsWith(KeyPath.PD_ROOT)) {
-            return key.startsWith(KeyPath.PD_SERVER_CONFIG_TTL);
+            return key.startsWith(KeyPath.PD_SERVER_CONFIG_TTL)
+                    || key.toUtf8().endsWith(KeyPath.TXN_SAFE_POINT.toUtf8());
         }
         String text = key.toUtf8();
         String path = text.substring(text.indexOf('/', KeyPath.PD_ROOT.size()) + 1);
@@ -106,6 +111,10 @@ final class PdRecords {
     /** Returns the time of the snapshot in Unix milliseconds, according to the timestamp limit. */
     long snapshotMillis(KeyPath keys) {
         return TimeUnit.NANOSECONDS.toMillis(limit(keys.timestamp()));
+    }
+
+    StoreSnapshot asStore() {
+        return RecordCheck.storeOf(live);
     }
 
     List<KeyValue> under(Bytes prefix) {

@@ -37,7 +37,7 @@ final class RecordCheck {
     }
 
     List<Problem> problems(KeyPath keys, long nowMillis) {
-        StoreSnapshot store = new StoreSnapshot(this::range, 0);
+        StoreSnapshot store = storeOf(pairs);
         Scheduling state = new Scheduling(new Cluster(() -> PeerIds.NONE, new SplittableRandom(0)));
         Failures failures = state.cluster().failures();
         // A reader that throws marks its record as invalid, which is all that counts here.
@@ -63,7 +63,13 @@ final class RecordCheck {
         return problems;
     }
 
-    private CompletableFuture<OpResult.Range> range(Op.Range range) {
+    /** Lets the server's readers read the pairs. */
+    static StoreSnapshot storeOf(NavigableMap<Bytes, KeyValue> pairs) {
+        return new StoreSnapshot(range -> range(pairs, range), 0);
+    }
+
+    private static CompletableFuture<OpResult.Range> range(
+            NavigableMap<Bytes, KeyValue> pairs, Op.Range range) {
         KeyRange keys = range.range();
         List<KeyValue> found =
                 List.copyOf(

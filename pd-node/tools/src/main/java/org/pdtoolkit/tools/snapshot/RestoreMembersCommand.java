@@ -67,6 +67,12 @@ final class RestoreMembersCommand extends OfflineCommand {
             description = "Initial cluster token of the new cluster.")
     private String token;
 
+    @Option(
+            names = "--pd-version",
+            paramLabel = "VERSION",
+            description = "With --for pd-server, its version; see 'convert'.")
+    private String version;
+
     @Parameters(
             paramLabel = "NAME=URL,...",
             arity = "1..*",
@@ -112,13 +118,17 @@ final class RestoreMembersCommand extends OfflineCommand {
 
     private Path convert(Path snapshot) throws IOException {
         Path converted = output.resolve("etcd.db");
-        Optional<String> failure =
-                runTool(
+        List<String> arguments =
+                new ArrayList<>(
                         List.of(
                                 "convert",
                                 snapshot.toString(),
                                 "--to=etcd",
                                 "--output=" + converted));
+        if (version != null) {
+            arguments.add("--pd-version=" + version);
+        }
+        Optional<String> failure = runTool(arguments);
         if (failure.isPresent()) {
             throw new IOException(failure.get());
         }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import org.pdtoolkit.member.content.ContentFormat;
 import org.pdtoolkit.member.content.ContentSink;
@@ -15,6 +16,7 @@ import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.ExportFile;
 import org.pdtoolkit.tools.storage.OfflineException;
 import org.pdtoolkit.tools.storage.ProgressCommand;
+import org.pdtoolkit.units.PdRelease;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -50,10 +52,27 @@ final class SnapshotConvertCommand extends ProgressCommand {
             description = "Output file. It is created or replaced only when it is complete.")
     private Path output;
 
+    @Option(
+            names = "--pd-version",
+            paramLabel = "VERSION",
+            description =
+                    "Version of the pd-server that will read the data, such as v8.5.3."
+                            + " Default: the release from which the cluster has moved, or"
+                            + " else that of its stores.")
+    private String version;
+
     @Override
     public Integer call() throws IOException {
         if (!format.equals(ETCD)) {
             throw usageError("invalid --to '" + format + "': expected " + ETCD);
+        }
+        Optional<PdRelease> target = Optional.ofNullable(version).flatMap(PdRelease::forMove);
+        if (version != null && target.isEmpty()) {
+            throw usageError(
+                    "invalid --pd-version '"
+                            + version
+                            + "': expected a full version of one of "
+                            + PdRelease.supportedSeries());
         }
         SnapshotFile snapshot = SnapshotFile.open(file, DigestCheck.OPTIONAL_FOR_BBOLT);
         if (snapshot.bbolt()) {
@@ -73,7 +92,8 @@ final class SnapshotConvertCommand extends ProgressCommand {
                     database -> {
                         KvSink translated =
                                 new TranslatingSink(
-                                        new ToPdServer(warnings::add), new EtcdEncoder(database));
+                                        new ToPdServer(target, warnings::add),
+                                        new EtcdEncoder(database));
                         snapshot.read(ContentSink.all(new ContentToKv(translated), progress()));
                     });
             out.stream().write(digest.digest());

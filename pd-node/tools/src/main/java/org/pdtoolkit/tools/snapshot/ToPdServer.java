@@ -1,14 +1,17 @@
 package org.pdtoolkit.tools.snapshot;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.gc.GcHold;
 import org.pdtoolkit.cluster.gc.GcScope;
+import org.pdtoolkit.cluster.gc.ReleaseGcRecords;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.LenientJson;
@@ -18,18 +21,26 @@ import org.pdtoolkit.cluster.settings.TemporarySettings;
 import org.pdtoolkit.cluster.store.MaintenanceRecords;
 import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.machine.KvLimits;
 import org.pdtoolkit.kv.machine.StoredMeta;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
+import org.pdtoolkit.units.PdRelease;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
-/** Translates pd-node's records for pd-server, and deletes those that only pd-node uses. */
-record ToPdServer(Consumer<String> warnings) implements TranslatingSink.Translation {
+/**
+ * Translates pd-node's records for pd-server, and deletes those that only pd-node uses.
+ *
+ * @param target the version of pd-server, if the user has named one
+ */
+record ToPdServer(Optional<PdRelease> target, Consumer<String> warnings)
+        implements TranslatingSink.Translation {
     /** The sections that pd-server loads from the stored configuration. */
     private static final List<String> SECTIONS =
             List.of(
@@ -59,9 +70,11 @@ record ToPdServer(Consumer<String> warnings) implements TranslatingSink.Translat
                     "authentication is enabled, and pd-server cannot log in to its etcd: run"
                             + " 'etcdctl auth disable' and save the snapshot again");
         }
-        expandSettings(records, keys);
-        translateTemporarySettings(records, keys, meta.leases());
+        PdRelease release = target.orElseGet(() -> likelyRelease(records, keys));
         unwrapRangeJobs(records, keys);
+        expandSettings(records, keys, release);
+        translateGc(records, keys, release);
+        translateTemporarySettings(records, keys, meta.leases());
         endLocalTso(records, keys);
         dropStoreMaintenance(records, keys);
         records.move(
@@ -75,11 +88,57 @@ record ToPdServer(Consumer<String> warnings) implements TranslatingSink.Translat
         // pd-server would wait until the lease of the old leader key expires.
         records.delete(keys.leader());
         records.delete(keys.of(KeyPath.CONFIG_SEEDED));
+        records.delete(keys.of(KeyPath.MOVED_FROM));
         records.delete(keys.of(KeyPath.AUDIT_HEAD));
         records.deleteUnder(keys.of(KeyPath.AUDIT_LOG));
         records.deleteUnder(keys.elections());
         records.delete(keys.recordFence());
         records.deleteUnder(keys.journal());
+    }
+
+    /** Returns the release from which the cluster has moved, or else that of its stores. */
+    private static PdRelease likelyRelease(PdRecords records, KeyPath keys) {
+        String stores =
+                ConfigDocument.of(records.value(keys.of(KeyPath.CONFIG)))
+                        .clusterVersion()
+                        .toString();
+        return Optional.ofNullable(records.value(keys.of(KeyPath.MOVED_FROM)))
+                .flatMap(version -> PdRelease.parse(version.toUtf8()))
+                .or(() -> PdRelease.parse(stores).flatMap(PdRelease::newestPatch))
+                .orElse(PdRelease.MASTER);
+    }
+
+    private void translateGc(PdRecords records, KeyPath keys, PdRelease release) {
+        List<KeyspaceMeta> keyspaces =
+                records.under(keys.of(KeyPath.KEYSPACE_METAS)).stream()
+                        .flatMap(
+                                record ->
+                                        KeyspaceDirectory.readable(
+                                                keys.path(record.key()), record.value())
+                                                .stream())
+                        .toList();
+        boolean keepGlobal = release.has(PdRelease.Trait.GC_STATES);
+        if (!keepGlobal && !records.under(keys.of(KeyPath.GLOBAL_GC_BARRIERS)).isEmpty()) {
+            warnings.accept(
+                    "pd-server "
+                            + release
+                            + " has no global GC barriers, so they become service safe points,"
+                            + " also in each keyspace with its own GC: delete those that"
+                            + " do not expire when their owners have finished");
+        }
+        try {
+            for (Op write :
+                    ReleaseGcRecords.writes(records.asStore(), keys, keyspaces, keepGlobal)) {
+                if (write instanceof Op.Put put) {
+                    records.put(put.key(), put.value(), 0);
+                } else {
+                    records.delete(((Op.Delete) write).range().key());
+                }
+            }
+        } catch (ApiException unreadable) {
+            throw new OfflineException(
+                    ExitCode.DAMAGED, "nothing was written: " + unreadable.getMessage());
+        }
     }
 
     /** pd-server neither raises the limits after a recovery nor withholds the GC safe point. */
@@ -124,7 +183,7 @@ record ToPdServer(Consumer<String> warnings) implements TranslatingSink.Translat
     }
 
     /** Stores every effective setting and store limit, so that no default of pd-server applies. */
-    private void expandSettings(PdRecords records, KeyPath keys) {
+    private void expandSettings(PdRecords records, KeyPath keys, PdRelease release) {
         Bytes stored = records.value(keys.of(KeyPath.CONFIG));
         if (stored == null && records.get(keys.cluster()) == null) {
             return;
@@ -146,6 +205,13 @@ record ToPdServer(Consumer<String> warnings) implements TranslatingSink.Translat
             config = config.withSection(section, ConfigView.section(config, section));
         }
         config = config.withClusterVersion(config.clusterVersion());
+        config = new ReleaseScheduling(records, keys).toRelease(config, release, warnings);
+        if (release.has(PdRelease.Trait.RESETS_FLOW_ROUNDING)) {
+            Map<Object, Object> server =
+                    new LinkedHashMap<>((Map<?, ?>) config.section("pd-server"));
+            server.put("trace-region-flow", "true");
+            config = config.withSection("pd-server", server);
+        }
         records.put(keys.of(KeyPath.CONFIG), config.encode(), 0);
     }
 

@@ -13,11 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.cluster.region.RegionHeartbeatDecoder;
-import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.schedule.region.Region;
@@ -36,40 +34,32 @@ public final class Standby {
     /** The file from {@code pdctl migrate save-regions}. Its presence asks for the standby. */
     static final String REGIONS = "STANDBY";
 
-    /** An empty directory that asks for a warm-up. The script waits until it is gone. */
+    /**
+     * A directory that the member deletes once it has read the regions. The script waits for that.
+     */
     static final String WARM_UP = "WARM-UP";
 
     private static final Logger LOG = LogManager.getLogger(Standby.class);
     private static final byte[] SIGNATURE = "pdctl regions 1\n".getBytes(StandardCharsets.US_ASCII);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /**
-     * The parts of the server that a standby uses.
-     *
-     * @param waiting reports a state to the service manager
-     * @param member starts a member in this JVM
-     * @param muted runs a task with the log turned off
-     */
-    public record Server(
-            Consumer<String> waiting,
-            Function<NodeConfig, AutoCloseable> member,
-            Consumer<Runnable> muted) {}
-
     private Standby() {}
 
     /**
      * Waits for the data if the script has asked for a standby.
      *
+     * @param waiting reports a state to the service manager
      * @return the carried regions, which may still be loading; empty without a standby
      * @throws NodeStartException if the standby ends without data
      */
-    public static Optional<CompletableFuture<RegionIndex>> await(Path dataDir, Server server) {
+    public static Optional<CompletableFuture<RegionIndex>> await(
+            Path dataDir, Consumer<String> waiting) {
         Path file = dataDir.resolve(REGIONS);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
         LOG.info("standing by until the migration script provides the data: data-dir={}", dataDir);
-        server.waiting().accept("waiting for the data of a migration");
+        waiting.accept("waiting for the data of a migration");
         try {
             // A member that starts during the pause must vote before it has read a million regions.
             InputStream in = Files.newInputStream(file);
@@ -78,7 +68,7 @@ public final class Standby {
                             () -> read(in), task -> new Thread(task, "standby").start());
             Path scratch = dataDir.resolve(WARM_UP);
             if (Files.isDirectory(scratch)) {
-                TrialCluster.warmUp(scratch, server);
+
                 LOG.info("ready for the data: regions={}", regions.join().size());
                 Directories.deleteAll(scratch);
             }

@@ -245,4 +245,52 @@ class TranslationTest {
         assertTrue(result.code() != 0 && result.err().contains(cause), result.err());
         assertFalse(Files.exists(out));
     }
+
+    @Test
+    void aReleaseGetsTxnSafePointsAndGlobalBarriersAsServices() throws IOException {
+        put(KEYS.of(KeyPath.MOVED_FROM), "v7.5.6");
+        Bytes tenant =
+                Bytes.wrap(KeyspaceMeta.newBuilder().setId(4).setName("t").build().toByteArray());
+        commands.add(Snapshots.put(KEYS.of(KeyPath.keyspaceMetaPath(4)), tenant));
+        put(KeyPath.TXN_SAFE_POINT, "50");
+        put(KeyPath.txnSafePoint(4), "60");
+        put(KEYS.of(KeyPath.GLOBAL_GC_BARRIERS + "br"), "{\"barrier_ts\":70}");
+
+        Function<Bytes, KeyValue> after = latest(convert());
+
+        Map.of(
+                        KeyPath.GC_BARRIERS + "gc_worker",
+                        50,
+                        KeyPath.GC_BARRIERS + "br",
+                        70,
+                        KeyPath.gcBarriersPath(4) + "gc_worker",
+                        60,
+                        KeyPath.gcBarriersPath(4) + "br",
+                        70)
+                .forEach(
+                        (path, ts) ->
+                                assertTrue(
+                                        after.apply(KEYS.of(path))
+                                                .value()
+                                                .toUtf8()
+                                                .contains("\"safe_point\":" + ts),
+                                        path));
+        assertNull(after.apply(KEYS.of(KeyPath.GLOBAL_GC_BARRIERS + "br")));
+        assertNull(after.apply(KEYS.of(KeyPath.MOVED_FROM)));
+    }
+
+    @Test
+    void anUnsupportedReleaseIsRefused() throws IOException {
+        Path out = directory.resolve("out.db");
+        Tool.Result result =
+                Tool.snapshot(
+                        "convert",
+                        snapshots.save(commands),
+                        "--to=etcd",
+                        "--pd-version=v6.1.7",
+                        "--output",
+                        out);
+        assertTrue(result.err().contains("one of 6.5, 7.1"), result.err());
+        assertFalse(Files.exists(out));
+    }
 }

@@ -33,11 +33,7 @@ class StandbyTest {
     private FutureTask<Integer> standBy() {
         FutureTask<Integer> result =
                 new FutureTask<>(
-                        () ->
-                                Standby.await(data, new Standby.Server(state -> {}, null, null))
-                                        .orElseThrow()
-                                        .join()
-                                        .size());
+                        () -> Standby.await(data, state -> {}).orElseThrow().join().size());
         Thread thread = new Thread(result);
         thread.start();
         Await.until("the standby", () -> thread.getState() == Thread.State.TIMED_WAITING);

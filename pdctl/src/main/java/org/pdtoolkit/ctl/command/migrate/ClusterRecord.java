@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.LeaderRpc;
 import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.units.PdRelease;
 
 /**
  * Reads the state that a move must preserve, as a JSON object. Each section maps the names of its
@@ -30,11 +32,19 @@ final class ClusterRecord {
     /** The bounds of the key ranges that have no route. */
     static final String ROUTES = "routes";
 
+    static final String RESOURCE_GROUPS = "resource groups";
+    static final String KEYSPACES = "keyspaces";
+
+    /** The sections that the server has no API for, so that their content is unknown. */
+    static final String UNREPORTED = "unreported";
+
     static final String SETTINGS = "settings";
     static final String SCHEDULERS = "schedulers";
     static final String SCHEDULER_SETTINGS = "scheduler settings";
 
     private static final String API = "/pd/api/v1/";
+    private static final String GROUPS_API = "/resource-manager/api/v1/config/groups";
+    private static final String KEYSPACES_API = "/pd/api/v2/keyspaces?limit=1000&page_token=";
     private static final int LOGICAL_BITS = 18;
 
     private ClusterRecord() {}
@@ -66,13 +76,11 @@ final class ClusterRecord {
                         rule -> pick(rule, "index", "labels", "rule_type", "data")));
         record.put(SETTINGS, ClusterConfig.settings(cluster.config()));
         schedulers(cluster, record);
-        record.put("keyspaces", keyspaces(cluster));
+        record.put(KEYSPACES, keyspaces(cluster));
         record.put(
-                "resource groups",
-                index(
-                        cluster.list("/resource-manager/api/v1/config/groups"),
-                        "name",
-                        ClusterRecord::resourceGroup));
+                RESOURCE_GROUPS,
+                index(cluster.list(GROUPS_API), "name", ClusterRecord::resourceGroup));
+        record.put(UNREPORTED, unreported(cluster));
         record.put(SAFE_POINTS, safePoints(cluster.find(API + "gc/safepoint")));
         record.put(ROUTES, Routes.missing(cluster).bounds());
         ProtoMessage timestamp =
@@ -93,6 +101,22 @@ final class ClusterRecord {
                                         new ProtoMessage())
                                 .number(2)));
         return record;
+    }
+
+    private static List<String> unreported(LiveCluster cluster) {
+        List<String> sections = new ArrayList<>();
+        if (cluster.find(KEYSPACES_API) == null) {
+            sections.add(KEYSPACES);
+        }
+        if (cluster.find(GROUPS_API) == null) {
+            sections.add(RESOURCE_GROUPS);
+        }
+        // In a later release, a missing response means that the leader is still loading.
+        boolean old =
+                PdRelease.parse(cluster.version())
+                        .filter(release -> !release.has(PdRelease.Trait.RESOURCE_GROUPS))
+                        .isPresent();
+        return old ? sections : List.of();
     }
 
     private static List<?> started(List<?> members) {
@@ -166,10 +190,7 @@ final class ClusterRecord {
         Map<String, Object> keyspaces = new TreeMap<>();
         String token = "";
         do {
-            Object page =
-                    cluster.find(
-                            "/pd/api/v2/keyspaces?limit=1000&page_token="
-                                    + ApiCommands.segment(token));
+            Object page = cluster.find(KEYSPACES_API + ApiCommands.segment(token));
             keyspaces.putAll(
                     index(
                             Json.list(page, "keyspaces"),

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.migrate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -15,6 +16,7 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.ServerProgram;
 
 /** Reads a running cluster of either program, and caches the responses. */
@@ -53,12 +55,20 @@ final class LiveCluster {
         return program;
     }
 
-    /**
-     * Returns the version that the cluster announces, or an empty string if it is not a release.
-     */
+    /** Returns the version that the cluster announces, or an empty string. */
     String version() {
-        String version = Json.text(find("/pd/api/v1/version"), "version");
-        return version.matches("v?\\d+\\.\\d+\\.\\d+") ? version : "";
+        return Json.text(find("/pd/api/v1/version"), "version");
+    }
+
+    /** Returns the versions of the leader and of all members, which differ during an upgrade. */
+    List<String> versions() {
+        return Stream.concat(
+                        Stream.of(version()),
+                        Members.of(get(Members.PATH)).members().stream()
+                                .map(Members.Member::version)
+                                .filter(version -> !version.isEmpty()))
+                .distinct()
+                .toList();
     }
 
     /** Returns the members, sorted by name. */

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -13,6 +15,7 @@ import org.pdtoolkit.ctl.cli.JsonFile;
 import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.cli.Summary;
 import org.pdtoolkit.ctl.cli.UserFiles;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -25,6 +28,14 @@ public final class MigrateCommand {
     private static final String DEFAULT_HEAP = "2GiB";
     private static final String PRIORITY = "leader_priority";
     private static final long POLL_MILLIS = 1_000;
+
+    /** Includes FAILED, because pd-server reports a lost leadership in many forms. */
+    private static final Set<ExitCode> FAILOVER_EXITS =
+            Set.of(
+                    ExitCode.NO_LEADER,
+                    ExitCode.CANNOT_CONNECT,
+                    ExitCode.UNKNOWN_OUTCOME,
+                    ExitCode.FAILED);
 
     private MigrateCommand() {}
 
@@ -108,7 +119,15 @@ public final class MigrateCommand {
         return CommandNode.command(
                         "set-priorities",
                         "Sets recorded leader priorities again, for the script from 'plan'.",
-                        MigrateCommand::setPriorities)
+                        call ->
+                                throughFailover(
+                                        call,
+                                        Poller.limit(call, Duration.ZERO),
+                                        () -> {
+                                            setPriorities(call);
+                                            return null;
+                                        }))
+                .option("--wait", "DURATION", "how long to repeat while the leader changes")
                 .argument("FILE", "the file from 'migrate record'")
                 .varargs("NAME", "the members to leave out")
                 .hidden();
@@ -149,6 +168,10 @@ public final class MigrateCommand {
                         "--heap",
                         "SIZE",
                         "the heap that pd-node will have, default " + DEFAULT_HEAP)
+                .option(
+                        ReleaseChecks.OPTION,
+                        "VERSION",
+                        "the version of pd-server that the way back leads to")
                 .option(MigrationScript.TIUP, "CLUSTER", "also check this cluster in TiUP")
                 .option(MigrationScript.PACKAGE, "FILE", "with --tiup, pd-toolkit's TiUP package")
                 .about(
@@ -223,7 +246,7 @@ public final class MigrateCommand {
                     "before the move, run: pdctl migrate record before.json");
         }
         GrpcDryRun.stopBefore(call, "allocate an id", "pdpb.PD/AllocID", null);
-        CheckReport report = compare(call, before);
+        CheckReport report = throughFailover(call, limit, () -> compare(call, before));
         if (report.count(CheckReport.Verdict.FAILED) > 0 && wait != null) {
             call.note(
                     "there are differences; a new leader may still be loading, so waiting up to "
@@ -233,7 +256,7 @@ public final class MigrateCommand {
                             call.client(),
                             limit,
                             POLL_MILLIS,
-                            () -> compare(call, before),
+                            () -> throughFailover(call, limit, () -> compare(call, before)),
                             last -> last.count(CheckReport.Verdict.FAILED) == 0);
         }
         call.show(report);
@@ -244,6 +267,23 @@ public final class MigrateCommand {
                     failed + " of " + report.size() + " comparisons with " + file + " failed",
                     "a change that a client made after 'migrate record' also counts as"
                             + " a difference");
+        }
+    }
+
+    /** Repeats requests while the leader changes, as it does once the priorities are set. */
+    private static <T> T throughFailover(Invocation call, Duration limit, Supplier<T> requests) {
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                return requests.get();
+            } catch (CtlException e) {
+                Cancellation.check();
+                if (!FAILOVER_EXITS.contains(e.exit())
+                        || System.nanoTime() - start >= limit.toNanos()) {
+                    throw e;
+                }
+                call.client().pause(POLL_MILLIS);
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -25,6 +26,7 @@ import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.TemporarySettings;
 import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.units.PdRelease;
 
 /** The checks of {@code migrate check}. A failed check blocks the move; a warning names a loss. */
 final class MigrationChecks {
@@ -43,6 +45,11 @@ final class MigrationChecks {
 
     private final LiveCluster cluster;
     private final ShellCommands shell;
+    private final ReleaseChecks releases;
+
+    /** Null without {@code --pd-version}. */
+    private final String pdVersion;
+
     private final CheckReport report = new CheckReport("migrate check");
 
     /** Null without {@code --tiup}. */
@@ -51,6 +58,8 @@ final class MigrationChecks {
     MigrationChecks(Invocation call, LiveCluster cluster) {
         this.cluster = cluster;
         this.shell = new ShellCommands(call);
+        this.releases = new ReleaseChecks(cluster, report, shell);
+        this.pdVersion = call.option(ReleaseChecks.OPTION);
         this.tiup = call.option(MigrationScript.TIUP) == null ? null : new TiupChecks(call, report);
     }
 
@@ -71,9 +80,15 @@ final class MigrationChecks {
             check("tiup", () -> tiup.members(cluster), "TiUP's cluster has these members");
         }
         if (back) {
+            check("release", () -> releases.target(pdVersion), "");
             check("gc-hold", this::gcHold, "the GC safe point is not withheld");
             check("timestamps", this::timestamps, "timestamps are not ahead of the clock");
         } else {
+            check("release", () -> releases.source(pdVersion), "");
+            check(
+                    "defaults",
+                    () -> releases.defaults(tiup != null || isTiup()),
+                    "no timeout or request limit changes");
             check("schedulers", this::schedulers, "pd-node has every scheduler in use");
             check("settings", this::settings, "pd-node has every setting that was changed");
             check("records", this::records, "pd-node can load every stored record");
@@ -267,19 +282,20 @@ final class MigrationChecks {
     }
 
     private void version() {
-        String version = cluster.version().isEmpty() ? "TiDB's version" : cluster.version();
-        boolean automatic = !cluster.version().isEmpty() && !isTiup();
+        Optional<PdRelease> release =
+                PdRelease.parse(cluster.version()).filter(PdRelease::isSupported);
         String text = "TiDB Lightning 8 rejects pd-node unless announced-version is set";
         if (tiup != null && tiup.announcesVersion()) {
             report.ok("version", "announced-version is set, which TiDB Lightning 8 needs");
-        } else if (automatic) {
-            report.ok("version", text + "; the script from 'plan --unit' sets it to " + version);
+        } else if (release.isPresent()) {
+            report.ok(
+                    "version",
+                    "pd-node will announce " + release.get() + ", unless announced-version is set");
         } else {
             report.warning(
                     "version",
                     text,
-                    "set announced-version to "
-                            + version
+                    "set announced-version to TiDB's version"
                             + (isTiup()
                                     ? " under server_configs.pd with 'tiup cluster edit-config',"
                                             + " and run 'tiup cluster reload' with -R"
@@ -360,7 +376,15 @@ final class MigrationChecks {
             String type =
                     String.valueOf(name)
                             .replaceFirst("^scatter-range-.*", "scatter-range-scheduler");
-            if (!SUPPORTED.contains(type)) {
+            if (type.equals(PdRelease.SPLIT_BUCKET_NAME)) {
+                report.warning(
+                        "schedulers",
+                        "pd-node does not run "
+                                + name
+                                + ", which acts only if the stores report region buckets",
+                        "with buckets, rely on TiKV's load-based split;"
+                                + " the way back starts the scheduler again");
+            } else if (!SUPPORTED.contains(type)) {
                 report.failed(
                         "schedulers",
                         "pd-node has no " + name,
@@ -371,6 +395,13 @@ final class MigrationChecks {
     }
 
     private void settings() {
+        if (Json.text(Json.field(cluster.config(), "pd-server"), "block-safe-point-v1")
+                .equals("true")) {
+            report.warning(
+                    "settings",
+                    "pd-node ignores block-safe-point-v1, and serves the v1 GC calls",
+                    "stop the clients that must not advance the GC safe point");
+        }
         Map<String, Object> defaults = ClusterConfig.settings(cluster.get(API + "config/default"));
         ClusterConfig.settings(cluster.config())
                 .forEach(
@@ -381,7 +412,9 @@ final class MigrationChecks {
                                                     key ->
                                                             key.equals(name)
                                                                     || key.startsWith(name + "."));
-                            if (!known && !RecordComparison.equal(value, defaults.get(name))) {
+                            if (!known
+                                    && !PdRelease.OLD_SETTING_NAMES.containsValue(name)
+                                    && !RecordComparison.equal(value, defaults.get(name))) {
                                 report.failed(
                                         "settings",
                                         "pd-node has no setting "

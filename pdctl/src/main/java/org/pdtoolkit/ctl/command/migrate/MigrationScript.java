@@ -22,6 +22,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.units.PdRelease;
 
 /** {@code migrate plan}: inserts the description of a cluster into {@code migrate.bash}. */
 final class MigrationScript {
@@ -37,24 +38,6 @@ final class MigrationScript {
                     "advertise-client-urls",
                     "peer-urls",
                     "advertise-peer-urls");
-
-    /** The keys that pd-node gets if they differ from pd-server's defaults. */
-    private static final List<String> CHANGED_KEYS =
-            List.of(
-                    "lease",
-                    "tick-interval",
-                    "election-interval",
-                    "tso-save-interval",
-                    "tso-update-physical-interval",
-                    "quota-backend-bytes",
-                    "max-request-bytes",
-                    "auto-compaction-mode",
-                    "auto-compaction-retention-v2",
-                    "security.cacert-path",
-                    "security.cert-path",
-                    "security.key-path",
-                    "security.cert-allowed-cn",
-                    "security.redact-info-log");
 
     private final Invocation call;
     private final LiveCluster cluster;
@@ -95,7 +78,17 @@ final class MigrationScript {
                     "pd-node already serves this cluster, so pd-server's directories are unknown",
                     "to go back, use the script that moved the cluster: bash migrate.sh back");
         }
+        for (String version : cluster.versions()) {
+            if (PdRelease.forMove(version).isEmpty()) {
+                throw new CtlException(
+                        ExitCode.REFUSED,
+                        ReleaseChecks.unsupported(version),
+                        ReleaseChecks.USE_SUPPORTED);
+            }
+        }
         StringBuilder text = new StringBuilder();
+        text.append("# The way back writes the data for this version of pd-server.\n");
+        text.append("pd_version=").append(quoted(cluster.version())).append('\n');
         text.append("cluster_id=").append(quoted(cluster.id())).append('\n');
         text.append("pdctl_flags=(").append(words(tlsFlags().stream())).append(")\n");
         text.append("deployment=").append(tiup ? "tiup" : "systemd").append('\n');
@@ -190,31 +183,26 @@ final class MigrationScript {
 
     /** Returns the lines of pd-node's configuration file, each as a word for the shell. */
     private String nodeConfig(Object config) {
-        Object defaults = cluster.get("/pd/api/v1/config/default");
-        String version = cluster.version();
+        MemberSettings settings = MemberSettings.of(cluster, config);
+        String version =
+                PdRelease.parse(cluster.version())
+                        .filter(PdRelease::isSupported)
+                        .map(PdRelease::toString)
+                        .orElse("");
         String announced =
                 version.isEmpty()
                         ? ""
                         : " \\\n    " + quoted("announced-version = " + Json.compact(version));
-        return Stream.concat(
-                        ADDRESS_KEYS.stream(),
-                        CHANGED_KEYS.stream()
-                                .filter(
-                                        key ->
-                                                !RecordComparison.equal(
-                                                        at(config, key), at(defaults, key))))
-                .filter(key -> at(config, key) != null)
+        return Stream.concat(ADDRESS_KEYS.stream(), settings.changed().stream())
+                .filter(key -> settings.get(key) != null)
                 // JSON's strings, numbers and lists are also valid in TOML.
-                .map(key -> quoted(key.replace("-v2", "") + " = " + Json.compact(at(config, key))))
+                .map(
+                        key ->
+                                quoted(
+                                        key.replace("-v2", "")
+                                                + " = "
+                                                + Json.compact(settings.get(key))))
                 .collect(Collectors.joining(" \\\n    ", "", announced));
-    }
-
-    private static Object at(Object tree, String dottedKey) {
-        Object value = tree;
-        for (String name : dottedKey.split("\\.", -1)) {
-            value = Json.field(value, name);
-        }
-        return value;
     }
 
     private static String words(Stream<String> words) {

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.migrate;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.units.PdRelease;
 
 /** Compares the {@link ClusterRecord} from before a move with the current one. */
 final class RecordComparison {
@@ -35,6 +37,7 @@ final class RecordComparison {
                 case ClusterRecord.TIMESTAMP, ClusterRecord.ID -> number(section, 1, "went up to");
                 case ClusterRecord.ROUTES -> routes();
                 case ClusterRecord.UNSTARTED -> unstartedMembers();
+                case ClusterRecord.UNREPORTED -> {}
                 default -> items(section);
             }
         }
@@ -79,9 +82,59 @@ final class RecordComparison {
         }
     }
 
+    /** Returns a section's items under pd-node's names, without those that a move may change. */
+    private static Map<String, Object> comparable(Object record, String section) {
+        Map<String, Object> items = new TreeMap<>();
+        boolean schedulers =
+                section.equals(ClusterRecord.SCHEDULERS)
+                        || section.equals(ClusterRecord.SCHEDULER_SETTINGS);
+        if (Json.field(record, section) instanceof Map<?, ?> map) {
+            map.forEach(
+                    (name, value) ->
+                            items.put(
+                                    schedulers
+                                            ? PdRelease.currentSchedulerName(name.toString())
+                                            : name.toString(),
+                                    value));
+        }
+        if (schedulers) {
+            // 'migrate check' has named this loss.
+            items.remove(PdRelease.SPLIT_BUCKET_NAME);
+        } else if (section.equals(ClusterRecord.SETTINGS)) {
+            PdRelease.OLD_SETTING_NAMES.forEach(
+                    (name, old) -> {
+                        if (items.containsKey(old)) {
+                            items.put(name, items.remove(old));
+                        }
+                    });
+        } else if (section.equals(ClusterRecord.SAFE_POINTS)) {
+            // A release lists the GC worker's target; pd-node lists how far the services let it go.
+            items.values().stream()
+                    .filter(point -> Json.field(point, "expired_at") != null)
+                    .min(
+                            (a, b) ->
+                                    Long.compareUnsigned(
+                                            JsonNumbers.unsigned(a, "safe_point"),
+                                            JsonNumbers.unsigned(b, "safe_point")))
+                    .map(
+                            lowest ->
+                                    Collections.singletonMap(
+                                            "safe_point", Json.field(lowest, "safe_point")))
+                    .ifPresent(lowest -> items.replace("service gc_worker", lowest));
+        }
+        return items;
+    }
+
     private void items(String section) {
-        Map<?, ?> old = Json.field(before, section) instanceof Map<?, ?> map ? map : Map.of();
-        Map<?, ?> now = (Map<?, ?>) after.get(section);
+        if (Json.list(before, ClusterRecord.UNREPORTED).contains(section)
+                || Json.list(after, ClusterRecord.UNREPORTED).contains(section)) {
+            report.ok(section, "not compared: this release of pd-server does not report them");
+        } else {
+            items(section, comparable(before, section), comparable(after, section));
+        }
+    }
+
+    private void items(String section, Map<?, ?> old, Map<?, ?> now) {
         if (section.equals(ClusterRecord.SCHEDULERS) && old.isEmpty() && !now.isEmpty()) {
             report.warning(
                     section,
@@ -115,6 +168,11 @@ final class RecordComparison {
                         section,
                         name + " was " + text(old.get(name)) + " and is " + text(now.get(name)),
                         "expected until scheduling starts, once the stores have reported");
+            } else if (!same && isReset(name, now.get(name))) {
+                report.warning(
+                        section,
+                        name + " was " + text(old.get(name)) + " and is " + text(now.get(name)),
+                        "pd-server 8.1 does this whenever its leader changes; set it again");
             } else if (!same) {
                 differences.add(
                         name + " was " + text(old.get(name)) + " and is " + text(now.get(name)));
@@ -143,6 +201,11 @@ final class RecordComparison {
                 && usesNewerLoad(old) != usesNewerLoad(now);
     }
 
+    /** See {@link PdRelease.Trait#RESETS_FLOW_ROUNDING}. */
+    private static boolean isReset(String name, Object now) {
+        return name.equals("pd-server.flow-round-by-digit") && text(now).equals("127");
+    }
+
     private static boolean usesNewerLoad(Object priorities) {
         return priorities instanceof List<?> list
                 && (list.contains("query") || list.contains("cpu"));
@@ -152,7 +215,10 @@ final class RecordComparison {
     private static boolean holds(Object old, Object now) {
         if (now == null) {
             long expiry = JsonNumbers.unsigned(old, "expired_at");
-            return expiry != 0 && expiry <= Instant.now().getEpochSecond();
+            // A release lists no gc_worker before the first round of GC.
+            return expiry == 0
+                    ? JsonNumbers.unsigned(old, "safe_point") == 0
+                    : expiry <= Instant.now().getEpochSecond();
         }
         return Long.compareUnsigned(
                         JsonNumbers.unsigned(now, "safe_point"),

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
@@ -61,11 +62,8 @@ import org.pdtoolkit.wire.pdpb.WatchGlobalConfigResponse;
 public final class GlobalConfigCalls implements PdCalls {
     private static final String ROOT = KeyPath.GLOBAL_CONFIG.toUtf8();
 
-    /**
-     * The key of the resource controller's configuration. It is the only path outside the global
-     * config prefix ({@link #ROOT}) that clients may load.
-     */
-    private static final String CONTROLLER = KeyPath.RESOURCE_CONTROLLER.toUtf8();
+    /** The only other prefix that clients may read. TiKV 7 gets its resource groups from there. */
+    private static final String RESOURCE_GROUPS = KeyPath.RESOURCE_GROUP_ROOT.toUtf8();
 
     private static final int NAMES_MAX = 4_096;
     private static final long NAMED_BYTES_MAX = 16 << 20;
@@ -73,8 +71,16 @@ public final class GlobalConfigCalls implements PdCalls {
     private final AuthenticatedKv guard;
     private final ReplicatedKv kv;
     private final LongSupplier clusterId;
+    private final BooleanSupplier fillsValue;
 
-    public GlobalConfigCalls(AuthenticatedKv guard, LongSupplier clusterId) {
+    /**
+     * Creates the handlers.
+     *
+     * @param fillsValue whether the cluster's clients read {@code value} instead of {@code payload}
+     */
+    public GlobalConfigCalls(
+            AuthenticatedKv guard, LongSupplier clusterId, BooleanSupplier fillsValue) {
+        this.fillsValue = fillsValue;
         this.guard = guard;
         this.kv = guard.kv();
         this.clusterId = clusterId;
@@ -131,6 +137,17 @@ public final class GlobalConfigCalls implements PdCalls {
         return path;
     }
 
+    private static String readable(String path) {
+        return path.startsWith(RESOURCE_GROUPS) ? path : allowed(path);
+    }
+
+    /** Copies the payload to {@code value}, a protobuf string, if clients need it and it fits. */
+    private static GlobalConfigItem withValue(GlobalConfigItem item, boolean needed) {
+        return needed && item.getPayload().isValidUtf8()
+                ? item.toBuilder().setValueBytes(item.getPayload()).build()
+                : item;
+    }
+
     private static Bytes key(String path, String name) {
         String folder = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
         return Bytes.utf8(name.isEmpty() ? folder : folder + '/' + name);
@@ -157,10 +174,7 @@ public final class GlobalConfigCalls implements PdCalls {
         if (request.getNamesCount() > 0) {
             return named(allowed(request.getConfigPath()), request.getNamesList());
         }
-        String path =
-                request.getConfigPath().equals(CONTROLLER)
-                        ? CONTROLLER
-                        : allowed(request.getConfigPath());
+        String path = readable(request.getConfigPath());
         return kv.range(Op.Range.of(KeyRange.prefix(Bytes.utf8(path))))
                 .thenApply(
                         found -> {
@@ -179,11 +193,14 @@ public final class GlobalConfigCalls implements PdCalls {
                     .asRuntimeException();
         }
         Map<String, CompletableFuture<GlobalConfigItem>> items = new HashMap<>();
+        boolean value = fillsValue.getAsBoolean();
         for (String name : Set.copyOf(names)) {
             items.put(
                     name,
                     kv.range(Op.Range.of(key(path, name)))
-                            .handle((found, failure) -> item(name, found, failure)));
+                            .handle(
+                                    (found, failure) ->
+                                            withValue(item(name, found, failure), value)));
         }
         return CompletableFuture.allOf(items.values().toArray(CompletableFuture[]::new))
                 .thenApply(
@@ -238,7 +255,7 @@ public final class GlobalConfigCalls implements PdCalls {
             WatchGlobalConfigRequest request, StreamObserver<WatchGlobalConfigResponse> client) {
         KeyRange keys;
         try {
-            keys = KeyRange.prefix(Bytes.utf8(allowed(request.getConfigPath())));
+            keys = KeyRange.prefix(Bytes.utf8(readable(request.getConfigPath())));
         } catch (StatusRuntimeException refused) {
             client.onError(refused);
             return;
@@ -252,6 +269,7 @@ public final class GlobalConfigCalls implements PdCalls {
 
     private final class Form implements KeyWatch.Encoder<WatchGlobalConfigResponse> {
         private final long startRevision;
+        private final boolean value = fillsValue.getAsBoolean();
 
         Form(long startRevision) {
             this.startRevision = startRevision;
@@ -264,7 +282,7 @@ public final class GlobalConfigCalls implements PdCalls {
                     WatchGlobalConfigResponse.newBuilder().setRevision(revision);
             for (WatchListener.Event event : events) {
                 if (event.type() == WatchListener.EventType.PUT) {
-                    response.addChanges(item(event.pair()));
+                    response.addChanges(withValue(item(event.pair()), value));
                 } else if (event.previous() != null) {
                     response.addChanges(
                             item(event.previous()).toBuilder().setKind(EventType.DELETE));

@@ -134,7 +134,7 @@ final class StoreJson {
         return json;
     }
 
-    private static void times(Map<String, Object> json, Store meta) {
+    static void times(Map<String, Object> json, Store meta) {
         long started = meta.getStartTimestamp() * NANOS_PER_SECOND;
         json.put(
                 "start_ts", started == 0 ? "1970-01-01T00:00:00Z" : ClusterEndpoints.time(started));
