@@ -109,8 +109,6 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
         BALANCE_METRICS_BY_PAIR("6.5.0", "8.5.7"),
         /** The PD board may read balance moves by store and direction; 8.5.7 does. */
         BALANCE_METRICS_BY_STORE("8.5.4"),
-        /** A new leader sets flow-round-by-digit to 127 unless trace-region-flow is stored. */
-        RESETS_FLOW_ROUNDING("8.1.0", "8.5.0"),
         /** Has the resource manager. */
         RESOURCE_GROUPS("7.1.0"),
         /** Ignores the list entry and the record of a scheduler that it lacks. */
@@ -195,6 +193,11 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
 
     public boolean has(Trait trait) {
         return atLeast(trait.since) && (trait.until == null || !atLeast(trait.until));
+    }
+
+    /** Returns whether a new leader resets flow-round-by-digit without trace-region-flow. */
+    public boolean resetsFlowRounding() {
+        return Set.of("7.1", "8.1").contains(series());
     }
 
     /** Returns whether this version can run a type of {@code schedulers-v2}. */

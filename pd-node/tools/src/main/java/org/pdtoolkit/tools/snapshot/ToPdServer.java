@@ -206,7 +206,7 @@ record ToPdServer(Optional<PdRelease> target, Consumer<String> warnings)
         }
         config = config.withClusterVersion(config.clusterVersion());
         config = new ReleaseScheduling(records, keys).toRelease(config, release, warnings);
-        if (release.has(PdRelease.Trait.RESETS_FLOW_ROUNDING)) {
+        if (release.resetsFlowRounding()) {
             Map<Object, Object> server =
                     new LinkedHashMap<>((Map<?, ?>) config.section("pd-server"));
             server.put("trace-region-flow", "true");

@@ -63,7 +63,7 @@ class ReleaseSamplesTest {
             String[] record =
                     line.replace("witness-interval\":\"1h", "witness-interval\":\"2h")
                             .split(" ", 2);
-            // Release 8.1 stores 127 after its first leader change.
+            // Releases 7.1 and 8.1 store 127 after their first leader change.
             original.put(
                     record[0], Bytes.utf8(record[1].replace("by-digit\":3", "by-digit\":127")));
         }
@@ -106,7 +106,7 @@ class ReleaseSamplesTest {
 
         assertEquals(List.of(), warnings);
         assertEquals(
-                version.startsWith("v8.1."),
+                version.matches("v[78][.]1[.].*"),
                 returned.get(KeyPath.CONFIG).toUtf8().contains("trace-region-flow"));
         assertEquals(original.keySet(), returned.keySet());
         original.forEach(

@@ -172,7 +172,7 @@ final class RecordComparison {
                 report.warning(
                         section,
                         name + " was " + text(old.get(name)) + " and is " + text(now.get(name)),
-                        "pd-server 8.1 does this whenever its leader changes; set it again");
+                        "pd-server 7.1 and 8.1 do this at each leader change; set it again");
             } else if (!same) {
                 differences.add(
                         name + " was " + text(old.get(name)) + " and is " + text(now.get(name)));
@@ -201,7 +201,7 @@ final class RecordComparison {
                 && usesNewerLoad(old) != usesNewerLoad(now);
     }
 
-    /** See {@link PdRelease.Trait#RESETS_FLOW_ROUNDING}. */
+    /** See {@link PdRelease#resetsFlowRounding}. */
     private static boolean isReset(String name, Object now) {
         return name.equals("pd-server.flow-round-by-digit") && text(now).equals("127");
     }
