@@ -105,10 +105,8 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
         SHORT_SCATTER_RANGE_NAME("6.5.0", "8.5.0"),
         /** The Overview board expects one series for each size in pd_cluster_status. */
         CLUSTER_TOTAL_METRICS("6.5.0", "9.0.0"),
-        /** The PD board may read balance moves by source and target; 8.5.7 no longer does. */
-        BALANCE_METRICS_BY_PAIR("6.5.0", "8.5.7"),
-        /** The PD board may read balance moves by store and direction; 8.5.7 does. */
-        BALANCE_METRICS_BY_STORE("8.5.4"),
+        /** Counts balance moves by store and direction, not by source and target. */
+        BALANCE_METRICS_BY_STORE("8.5.5"),
         /** Has the resource manager. */
         RESOURCE_GROUPS("7.1.0"),
         /** Ignores the list entry and the record of a scheduler that it lacks. */

@@ -151,8 +151,7 @@ final class OperatorMetrics implements OperatorListener {
         if (boards.has(PdRelease.Trait.BALANCE_METRICS_BY_STORE)) {
             balanced.of(type, from, "out").increment();
             balanced.of(type, to, "in").increment();
-        }
-        if (boards.has(PdRelease.Trait.BALANCE_METRICS_BY_PAIR)) {
+        } else {
             pairs.of(type, from, to).increment();
             boolean leader = type.equals(SchedulerType.BALANCE_LEADER.text());
             for (String store : List.of(from + "-out", to + "-in")) {
