@@ -662,7 +662,7 @@ class MigrateTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"v6.1.7", "v7.4.0", "v9.0.0", "v10.1.0", "custom"})
+    @CsvSource({"v6.1.7", "v7.4.0", "v9.1.0", "v10.1.0", "custom"})
     void anUnsupportedReleaseIsRefusedInBothDirections(String version) {
         serve("v1/version", "{'version':'" + version + "'}");
         assertFailed(7, run("migrate", "check"), "release");

@@ -25,7 +25,7 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
                     new PdRelease(8, 1, 2),
                     new PdRelease(8, 5, 7));
 
-    /** PD's development branch, whose builds call themselves pre-releases of this version. */
+    /** PD's development branch, whose builds carry this version or a pre-release of it. */
     public static final PdRelease MASTER = new PdRelease(9, 0, 0);
 
     /** The type of the only scheduler that the releases have, and master and pd-node lack. */
@@ -146,7 +146,7 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
     /** Returns whether pd-server reports this version when built from master or without a tag. */
     public static boolean isDevelopmentBuild(String version) {
         return parse(version)
-                .map(release -> release.equals(MASTER) && version.contains("-"))
+                .map(MASTER::equals)
                 .orElse(version.matches("|None|[0-9a-f]{7,40}(-dirty)?"));
     }
 

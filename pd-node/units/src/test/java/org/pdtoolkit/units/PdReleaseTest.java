@@ -16,7 +16,7 @@ class PdReleaseTest {
         "v7.5.6-20250101-abc, true, false",
         "v6.1.7, false, false",
         "v8.4.0, false, false",
-        "v9.0.0, false, false",
+        "v9.0.0, false, true",
         "v9.1.0-alpha, false, false",
         "v9.0.0-beta.2.pre-5-gabc, false, true",
         "None, false, true"
