@@ -16,6 +16,7 @@ import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 class OperatorSimulationTest {
     private static final int FEW_SEEDS = 3;
     private static final int SEEDS = Integer.getInteger("sim.seeds", 40);
+    private static final int SEARCHED_SEEDS = 200;
     private static final int LONG_SEEDS = 2_000;
     private static final long FIRST = Long.getLong("sim.first", 1);
 
@@ -81,6 +82,13 @@ class OperatorSimulationTest {
             return;
         }
         runner.runAll(FIRST, SEEDS);
+        // Which seeds reach a rare action changes with the code, so further seeds are searched.
+        for (long seed = FIRST + SEEDS;
+                seed < FIRST + SEARCHED_SEEDS
+                        && ACTIONS.stream().anyMatch(action -> runner.count(action) == 0);
+                seed++) {
+            runner.run(seed);
+        }
         runner.requireReached(ACTIONS, 1);
     }
 
