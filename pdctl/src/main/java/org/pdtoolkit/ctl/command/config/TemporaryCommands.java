@@ -210,7 +210,9 @@ final class TemporaryCommands {
      * under etcd's shortest lease, and the next command would take it for a value in effect.
      */
     private static void awaitExpiry(PdClient client, List<String> names) {
-        Instant soon = client.now().plus(LAST_LEASE);
+        Instant now = client.now();
+        Predicate<Instant> imminent =
+                expiry -> Duration.between(now, expiry).abs().compareTo(LAST_LEASE) < 0;
         Poller.until(
                 client,
                 LAST_LEASE,
@@ -221,6 +223,6 @@ final class TemporaryCommands {
                                 .noneMatch(
                                         one ->
                                                 names.contains(one.key())
-                                                        && one.expires().isBefore(soon)));
+                                                        && imminent.test(one.expires())));
     }
 }
