@@ -80,14 +80,19 @@ class TablesProcessTest {
 
     @Test
     void theServersSumsEqualThoseOfABundleWhichKeepsTheNames() throws IOException {
-        String totals = ok("table --sort name" + TOTALS);
+        Path bundle = directory.resolve("plain.zip");
+        String totals;
+        // The last region shrinks when PD splits it at the boundaries of the default keyspace.
+        do {
+            totals = ok("table --sort name" + TOTALS);
+            Files.deleteIfExists(bundle);
+            ok("debug bundle " + bundle);
+        } while (!totals.equals(ok("table --sort name" + TOTALS)));
         assertTrue(
                 totals.startsWith(
                         "analytics.page_views 16 1024\nshop.customers 8 512\nshop.orders 8"
                                 + " 512\nshop.products 8 "),
                 totals);
-        Path bundle = directory.resolve("plain.zip");
-        ok("debug bundle " + bundle);
         assertEquals(totals, ok("--bundle " + bundle + " table --sort name" + TOTALS));
         assertEquals(
                 "p1 8\n",
