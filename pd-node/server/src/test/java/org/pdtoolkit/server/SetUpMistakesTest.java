@@ -32,6 +32,7 @@ import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.start.EtcdLayout;
+import org.pdtoolkit.member.start.PromiseFile;
 import org.pdtoolkit.server.observe.LogFileException;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.storage.RegionStore;
@@ -151,7 +152,8 @@ class SetUpMistakesTest {
                     // This file only stops pd-server. A node never reads it.
                     continue;
                 }
-                if (path.startsWith(data.resolve("member"))) {
+                if (path.startsWith(data.resolve("member")) || path.endsWith(PromiseFile.NAME)) {
+                    // Only a start reads these.
                     denied(path, NONE, all[0]);
                 } else if (path.startsWith(data.resolve("regions"))) {
                     // A node starts without its region metadata.

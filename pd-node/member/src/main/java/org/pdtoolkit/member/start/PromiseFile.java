@@ -2,6 +2,7 @@ package org.pdtoolkit.member.start;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
@@ -10,6 +11,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.DurableFiles;
+import org.pdtoolkit.storage.support.FileAccess;
 
 /**
  * The file with the longest voter promise on which a leader may still rely, as a line of
@@ -38,6 +40,9 @@ public final class PromiseFile {
                 return OptionalLong.of(millis);
             }
             LOG.warn("ignoring {}: wrong checksum", file);
+        } catch (AccessDeniedException e) {
+            throw new NodeStartException(
+                    "cannot read " + file + ": " + FileAccess.explain(e).orElse(e.toString()), e);
         } catch (IOException | NumberFormatException e) {
             LOG.warn("ignoring {}: {}", file, e.toString());
         }
@@ -50,7 +55,12 @@ public final class PromiseFile {
             DurableFiles.replace(file, encode(millis).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new StorageException.Failed(
-                    "cannot write " + file + ": " + e + "; check the disk and its free space", e);
+                    "cannot write "
+                            + file
+                            + ": "
+                            + FileAccess.explain(e)
+                                    .orElse(e + "; check the disk and its free space"),
+                    e);
         }
     }
 
