@@ -291,6 +291,19 @@ tests:
         exp_samples:
           - {labels: '{alertname="PdSchedulingHalted"}', value: 1}
 
+  - name: PdSitesNotInSync
+    interval: 1m
+    input_series:
+      - series: 'pd_replication_dr_state{job="pd",cluster="main",instance="pd1"}'
+        values: '1x50 2 3x4 4x30'
+      - series: 'pd_replication_dr_state{job="pd",cluster="other",instance="pd4"}'
+        values: '3x50 1x40'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="PdSitesNotInSync"}', value: 1}
+
   - name: PdGcBehind
     interval: 1m
     input_series:

@@ -212,6 +212,15 @@ groups:
           summary: "Scheduling is halted in cluster {{ $labels.cluster }}, so lost replicas are not replaced."
           next_step: "When the maintenance is over, run pdctl config set halt-scheduling false."
 
+      - alert: PdSitesNotInSync
+        expr: max by (job, cluster) (pd_replication_dr_state{job=~"pd|.+-.+-pd"}) > 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "dr-auto-sync in cluster {{ $labels.cluster }} is not in state sync, so the second site may lack commits."
+          next_step: "Run pdctl doctor, which names the state and what it waits for."
+
       - alert: PdGcBehind
         expr: max by (job, cluster, keyspace, holder) (pd_gc_lag_seconds{job=~"pd|.+-.+-pd"}) > 86400
         for: 30m

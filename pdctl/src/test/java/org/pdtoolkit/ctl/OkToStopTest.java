@@ -156,12 +156,34 @@ class OkToStopTest {
     }
 
     @Test
-    void saysThatSynchronousReplicationIsNotChecked() {
+    void theLastVoterOfASiteMayStopOnlyInStateAsync() {
+        twoSites("sync");
+
+        assertEquals("", causes("1 --no-wait"));
+        assertEquals("dr_last_voter", causes("3 --no-wait"));
+        assertTrue(okToStop("3").err().contains("--allow-async"));
+    }
+
+    @Test
+    void inStateAsyncTheSecondSiteDoesNotVote() {
+        twoSites("async");
+
+        assertEquals("dr_cut_off", causes("1 --no-wait"));
+        assertEquals("", causes("3 --no-wait"));
+        assertTrue(okToStop("3 --no-wait").err().contains("may lack recent commits"));
+    }
+
+    private void twoSites(String state) {
         stores();
         oneRegion("1 2 3", null);
-        serve(API + "config/replication-mode", "{'replication-mode':'dr-auto-sync'}");
-
-        assertTrue(okToStop("1 --no-wait").err().contains("dr-auto-sync was not checked"));
+        // okToStop adds a response for majority mode after these.
+        for (int i = 0; i < 20; i++) {
+            serve(
+                    API + "config/replication-mode",
+                    "{'replication-mode':'dr_auto_sync','dr-auto-sync':"
+                            + "{'label-key':'zone','primary':'z1','dr':'z2'}}");
+        }
+        serve(API + "replication_mode/status", "{'dr-auto-sync':{'state':'" + state + "'}}");
     }
 
     @Test

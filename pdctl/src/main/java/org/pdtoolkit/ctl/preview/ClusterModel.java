@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.model.ReplicationStatus;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -132,6 +133,8 @@ public final class ClusterModel {
                     .forEach(store -> limit(store, body));
         } else if (path.get(0).equals("store")) {
             changeStore(store(path.get(1)), path.size() > 2 ? path.get(2) : "", query, body);
+        } else if (path.contains("replication-mode") && path.size() == 2) {
+            cluster.replication(ReplicationStatus.configured(cluster.replication(), body));
         } else if (path.size() == 1 || List.of("replicate", "schedule").contains(path.get(1))) {
             settings(body);
         } else {

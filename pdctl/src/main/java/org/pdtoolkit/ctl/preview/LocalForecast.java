@@ -15,6 +15,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.ctl.model.ReplicationStatus;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.TemporarySettings;
@@ -27,6 +28,7 @@ import org.pdtoolkit.schedule.forecast.Outcome;
 import org.pdtoolkit.schedule.forecast.RecoveryForecast;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionRun;
+import org.pdtoolkit.schedule.replication.SiteReplication;
 import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.store.StoreAssessment;
@@ -64,6 +66,7 @@ final class LocalForecast {
     private final Object config;
     private final List<?> bundles;
     private final Object limits;
+    private final SiteReplication replication;
     private final TemporarySettings temporary;
     private long scanned;
 
@@ -83,6 +86,7 @@ final class LocalForecast {
         bundles = ruled ? list("the placement rules", "config/placement-rule") : null;
         limits = get("the store limits", "stores/limit");
         temporary = TemporarySettings.read(client);
+        replication = ReplicationStatus.read(client, Json.field(config, "replication-mode")).mode();
     }
 
     /**
@@ -102,7 +106,9 @@ final class LocalForecast {
             return new Outcome(List.of(), warning, List.of("its effect on regions"), null).tree();
         }
         if (!new ClusterChange(before.cluster, after.cluster).affectsPlacement()) {
-            return Outcome.NONE.tree();
+            return Outcome.NONE
+                    .withWarnings(new ClusterChange(before.cluster, after.cluster).siteWarnings())
+                    .tree();
         }
         ClusterModel stored = earlier.isEmpty() ? before : model(List.of());
         Forecast forecast =
@@ -161,6 +167,7 @@ final class LocalForecast {
 
     private ClusterModel model(List<Request> applied) {
         ClusterModel model = new ClusterModel(stores, config, bundles, limits);
+        model.cluster.replication(replication);
         applied.forEach(model::apply);
         model.settings(temporary.applyTo(Map.of()));
         return model;

@@ -12,7 +12,7 @@ public final class PlacementRequests {
             Pattern.compile(
                     API
                             + "(store/\\d+(/state|/label)?|config/(replicate|rule|rules/batch"
-                            + "|rule_group|placement-rule(/[^/?]+)?))(\\?.*)?");
+                            + "|replication-mode|rule_group|placement-rule(/[^/?]+)?))(\\?.*)?");
 
     private static final Pattern SPEED =
             Pattern.compile(API + "(store/\\d+/limit|stores/limit|config|config/schedule)");
@@ -24,7 +24,10 @@ public final class PlacementRequests {
 
     private PlacementRequests() {}
 
-    /** Returns whether the request can make the checkers place peers differently. */
+    /**
+     * Returns whether the request can make the checkers place peers differently, or changes the
+     * sites.
+     */
     public static boolean movesPeers(Request request) {
         return PLACEMENT.matcher(request.path()).matches()
                 || (request.path().equals(ApiCommands.CONFIG)

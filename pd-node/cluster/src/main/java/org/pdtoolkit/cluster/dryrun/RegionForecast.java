@@ -39,6 +39,7 @@ final class RegionForecast {
             Set.of(
                     KeyPath.CONFIG,
                     KeyPath.CONFIG_TTL,
+                    KeyPath.DR_STATE,
                     KeyPath.STORES,
                     KeyPath.STORE_WEIGHTS,
                     KeyPath.RULES,
@@ -71,7 +72,9 @@ final class RegionForecast {
             ClusterChange all = new ClusterChange(stored == before ? old : load(stored), next);
             outcome = new Forecast(all, status).of(regions);
         } else {
-            outcome = evictions(before, after, regions);
+            outcome =
+                    evictions(before, after, regions)
+                            .withWarnings(new ClusterChange(old, next).siteWarnings());
         }
         return new Preview(new RegionForecast(old, next).shares(regions), outcome);
     }

@@ -26,6 +26,7 @@ public final class EventRecorder {
     private final EventSink sink;
     private final OperatorEvents operators;
     private final RangeEvents ranges;
+    private final ReplicationEvents replication;
     private final QuorumEvents quorums;
     private final StoreEvents stores;
 
@@ -50,6 +51,7 @@ public final class EventRecorder {
         sink = new EventSink(history, log, cluster::now, wallMillis);
         operators = new OperatorEvents(cluster, sink);
         ranges = new RangeEvents(cluster, sink);
+        replication = new ReplicationEvents(cluster, sink);
         quorums = new QuorumEvents(cluster, sink);
         stores = new StoreEvents(cluster, sink, quorums::setLostStores);
         scheduling.operators().watch(this::onOperatorEvent);
@@ -93,6 +95,7 @@ public final class EventRecorder {
         checked = records.get();
         if (checked != Records.NONE) {
             stores.check();
+            replication.check();
         }
     }
 

@@ -24,6 +24,8 @@ final class DrRecord {
 
     private static final String STORES = "available_stores";
 
+    private static final String CONNECTED = "dr_connected";
+
     private DrRecord() {}
 
     /** Returns the stored status; empty if there is none or it cannot be read. */
@@ -46,6 +48,9 @@ final class DrRecord {
         }
         if (!status.availableStores().isEmpty()) {
             fields.put(STORES, status.availableStores());
+        }
+        if (status.connected()) {
+            fields.put(CONNECTED, true);
         }
         return JsonTree.encode(fields);
     }
@@ -90,7 +95,12 @@ final class DrRecord {
                 stores.add(storeId.longValue());
             }
         }
-        return new DrStatus(state, id, since, stores);
+        return new DrStatus(
+                state,
+                id,
+                since,
+                stores,
+                state == DrState.ASYNC && Boolean.TRUE.equals(fields.get(CONNECTED)));
     }
 
     private static long millis(String time) {

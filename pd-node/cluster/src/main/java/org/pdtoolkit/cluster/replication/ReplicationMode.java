@@ -1,12 +1,15 @@
 package org.pdtoolkit.cluster.replication;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.placement.Change;
@@ -15,11 +18,14 @@ import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.replication.DrAutoSync;
-import org.pdtoolkit.schedule.replication.DrAvailability;
 import org.pdtoolkit.schedule.replication.DrRecovery;
 import org.pdtoolkit.schedule.replication.DrState;
 import org.pdtoolkit.schedule.replication.DrStatus;
+import org.pdtoolkit.schedule.replication.SiteReplication;
+import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.wire.replication_modepb.DRAutoSync;
 import org.pdtoolkit.wire.replication_modepb.DRAutoSyncState;
 import org.pdtoolkit.wire.replication_modepb.RegionReplicationState;
@@ -218,26 +224,26 @@ public final class ReplicationMode {
             stores.clear();
         }
         trackRecovery(status.get());
+        Cluster view = state.cluster();
+        Collection<Store> all = view.stores().all();
+        Set<Long> unaware =
+                all.stream()
+                        .map(Store::id)
+                        .filter(id -> !hasAcknowledged(id, status.get()))
+                        .collect(Collectors.toSet());
+        SiteReplication loaded = view.replication();
+        view.replication(
+                new SiteReplication(loaded.enabled(), loaded.zones(), status.get(), unaware));
         if (now - termSinceMillis < IDLE_MILLIS) {
-            return Optional.empty();
+            return DrAutoSync.planned(status.get(), all);
         }
-        ReplicationSettings settings = ReplicationSettings.of(cluster.records());
-        if (!DrAvailability.known(
-                state.cluster().stores().all(), settings.places(), state.cluster().now())) {
-            return Optional.empty();
-        }
-        DrAvailability outlook =
-                DrAvailability.of(
-                        state.cluster().stores().all(),
-                        state.cluster().rules().all(),
-                        settings.places(),
-                        state.cluster().now());
-        return DrAutoSync.next(
-                status.get(),
-                outlook,
-                settings.places(),
-                store -> hasAcknowledged(store, status.get()),
-                () -> recovery.updateProgress(state.cluster().regions()),
+        return DrAutoSync.decide(
+                view.replication(),
+                all,
+                view.rules().all(),
+                () -> recovery.updateProgress(view.regions()),
+                view.settings().millis(Setting.MAX_STORE_DOWN_TIME),
+                view.now(),
                 now);
     }
 
@@ -278,8 +284,7 @@ public final class ReplicationMode {
     }
 
     private Change<Void> entered(DrAutoSync.Transition move, long id) {
-        DrStatus status =
-                new DrStatus(move.to(), id, wallMillis.getAsLong(), move.availableStores());
+        DrStatus status = move.status(id, wallMillis.getAsLong());
         trackRecovery(status);
         return new Change.Writes().put(KeyPath.DR_STATE, DrRecord.encode(status)).returning(null);
     }

@@ -2,13 +2,16 @@ package org.pdtoolkit.cluster.replication;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.replication.SiteReplication;
+import org.pdtoolkit.schedule.store.Store;
 
-/** Validates the stored replication status, and detects a switch to dr-auto-sync replication. */
+/** Loads the stored replication status, and detects a switch to dr-auto-sync replication. */
 public final class ReplicationRecords implements RecordReader {
     private Runnable onSwitch = () -> {};
 
@@ -49,7 +52,18 @@ public final class ReplicationRecords implements RecordReader {
             into.cluster().failures().parse(KeyPath.DR_STATE, () -> DrRecord.decode(status));
         }
         boolean before = drAutoSync;
-        drAutoSync = ReplicationSettings.of(records).drAutoSync();
+        ReplicationSettings settings = ReplicationSettings.of(records);
+        drAutoSync = settings.drAutoSync();
+        // The next check of the state fills in which stores have acknowledged it.
+        Set<Long> unaware =
+                into.cluster().stores().all().stream().map(Store::id).collect(Collectors.toSet());
+        into.cluster()
+                .replication(
+                        new SiteReplication(
+                                drAutoSync,
+                                settings.places(),
+                                DrRecord.of(records).orElse(SiteReplication.NO_STATUS),
+                                unaware));
         if (drAutoSync && !before && seen == into) {
             onSwitch.run();
         }

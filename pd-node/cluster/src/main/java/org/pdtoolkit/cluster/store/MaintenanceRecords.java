@@ -90,6 +90,9 @@ public final class MaintenanceRecords implements RecordReader {
         json.put("expires_ms", maintenance.expiresMillis());
         json.put("who", maintenance.who());
         json.put("start_timestamp", maintenance.startSeconds());
+        if (maintenance.holdsAsync()) {
+            json.put("holds_async", true);
+        }
         return JsonTree.encode(json);
     }
 
@@ -99,7 +102,8 @@ public final class MaintenanceRecords implements RecordReader {
                 && json.get("expires_ms") instanceof Long expires
                 && json.get("who") instanceof String who
                 && json.get("start_timestamp") instanceof Long start) {
-            return new Maintenance(since, expires, who, start);
+            return new Maintenance(
+                    since, expires, who, start, Boolean.TRUE.equals(json.get("holds_async")));
         }
         throw new IllegalArgumentException(
                 "expected a JSON object with since_ms, expires_ms, who and start_timestamp");

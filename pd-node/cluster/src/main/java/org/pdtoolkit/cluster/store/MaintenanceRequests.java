@@ -16,6 +16,7 @@ import org.pdtoolkit.schedule.cluster.MaintenanceTracker.Progress;
 import org.pdtoolkit.schedule.outage.Cause;
 import org.pdtoolkit.schedule.outage.ClusterSnapshot;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
+import org.pdtoolkit.schedule.replication.DrState;
 import org.pdtoolkit.schedule.store.Maintenance;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
@@ -41,8 +42,14 @@ public final class MaintenanceRequests {
      *
      * @param millis the minimum time from now until the maintenance expires
      * @param accepted the causes that do not prevent the begin; all causes to force it
+     * @param allowAsync whether dr-auto-sync may change to async if the stop would stall writes
      */
-    public record Begin(List<Long> stores, long millis, String who, List<Cause> accepted) {
+    public record Begin(
+            List<Long> stores, long millis, String who, List<Cause> accepted, boolean allowAsync) {
+        public Begin(List<Long> stores, long millis, String who, List<Cause> accepted) {
+            this(stores, millis, who, accepted, false);
+        }
+
         public Begin {
             stores = stores.stream().distinct().sorted(Long::compareUnsigned).toList();
             accepted = List.copyOf(accepted);
@@ -163,6 +170,11 @@ public final class MaintenanceRequests {
     private static boolean permits(Begin request, OutageVerdict verdict) {
         return verdict == null
                 || verdict.problems().stream()
+                        .filter(
+                                problem ->
+                                        !request.allowAsync()
+                                                || !(problem.is(Cause.DR_LAST_VOTER)
+                                                        || problem.is(Cause.DR_SWITCHING)))
                         .allMatch(problem -> request.accepted().stream().anyMatch(problem::is));
     }
 
@@ -176,6 +188,14 @@ public final class MaintenanceRequests {
         List<Long> renewed = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         long expires = now.unixMillis() + request.millis();
+        // A stop that is safe only because the state is async must keep it so.
+        boolean holdsAsync =
+                verdict != null
+                        && verdict.needsAsync()
+                        && (request.allowAsync() || verdict.drState().equals(DrState.ASYNC.text()));
+        if (holdsAsync) {
+            notes.add(now.replication().asyncRisk());
+        }
         for (long id : request.stores()) {
             Store store = existing(now, id);
             Maintenance old = store.maintenance();
@@ -195,7 +215,9 @@ public final class MaintenanceRequests {
                 renewed.add(id);
                 next = old.extendedTo(expires);
             }
-            writes.put(KeyPath.storeMaintenancePath(id), MaintenanceRecords.encode(next));
+            writes.put(
+                    KeyPath.storeMaintenancePath(id),
+                    MaintenanceRecords.encode(holdsAsync ? next.holdingAsync() : next));
         }
         return writes.then(
                 after ->
@@ -203,7 +225,13 @@ public final class MaintenanceRequests {
                                 null,
                                 statuses(after, request.stores()),
                                 renewed,
-                                warnings(after, verdict, notes)));
+                                warnings(
+                                        after,
+                                        holdsAsync
+                                                ? verdict.accepting(Cause.DR_LAST_VOTER)
+                                                        .accepting(Cause.DR_SWITCHING)
+                                                : verdict,
+                                        notes)));
     }
 
     private static List<String> warnings(
@@ -211,6 +239,7 @@ public final class MaintenanceRequests {
         List<String> warnings = new ArrayList<>(notes);
         if (verdict != null) {
             verdict.problems().forEach(problem -> warnings.add(problem.message()));
+            warnings.addAll(verdict.warnings());
         }
         warnings.addAll(new MaintenanceDiagnosis(state).warnings());
         return warnings;

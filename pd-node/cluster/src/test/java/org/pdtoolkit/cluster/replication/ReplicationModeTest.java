@@ -13,6 +13,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.events.EventLog;
+import org.pdtoolkit.cluster.events.EventRecorder;
+import org.pdtoolkit.cluster.history.MemoryHistory;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
@@ -20,6 +23,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Maintenance;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
@@ -131,6 +135,45 @@ class ReplicationModeTest {
         assertEquals(DRAutoSyncState.SYNC_RECOVER, told().getState());
         recover();
         assertEquals(DRAutoSyncState.SYNC, told().getState());
+    }
+
+    @Test
+    void aMaintenanceHoldsAsyncWithoutCuttingOffTheDrSite() {
+        MemoryHistory history = new MemoryHistory(() -> now);
+        EventRecorder events =
+                new EventRecorder(
+                        cluster.scheduling,
+                        cluster::records,
+                        history,
+                        new EventLog(Runnable::run),
+                        () -> now);
+        events.tick(0);
+        cluster.with(KeyPath.CONFIG, Bytes.utf8(SETTINGS));
+        events.tick(0);
+        cluster.scheduling.maintenance().set(3, new Maintenance(0, Long.MAX_VALUE, "ana", 0, true));
+        mode.tick();
+        events.tick(0);
+        DRAutoSync held = told();
+        assertEquals(DRAutoSyncState.ASYNC, held.getState());
+        assertEquals(List.of(), held.getAvailableStoresList());
+
+        minute(1, 2, 3);
+        minute(1, 2);
+        storesKnow(1, 2);
+        cluster.scheduling.maintenance().set(3, null);
+        minute(1, 2);
+        assertEquals(held, told());
+
+        minute(1, 2, 3);
+        events.tick(0);
+        recover();
+        events.tick(0);
+        assertEquals(
+                List.of("sync_recover", "async", "sync_recover", "sync"),
+                history.events().stream()
+                        .filter(event -> "dr-state".equals(event.fields().get("change")))
+                        .map(event -> event.fields().get("to"))
+                        .toList());
     }
 
     @Test

@@ -10,6 +10,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.RegionIndex;
+import org.pdtoolkit.schedule.replication.SiteReplication;
 import org.pdtoolkit.schedule.rule.RegionLabels;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.rule.Spans;
@@ -38,6 +39,7 @@ public final class Cluster {
     private RegionLabels labels = RegionLabels.NONE;
     private RegionSizes regionSizes = RegionSizes.DEFAULT;
     private List<KeySpan> reserved = List.of();
+    private SiteReplication replication = SiteReplication.MAJORITY;
     private boolean recovering;
     private boolean provisional;
 
@@ -117,6 +119,21 @@ public final class Cluster {
 
     public void rules(RuleSet changed) {
         rules = changed;
+    }
+
+    /** Returns the replication mode and its state. */
+    public SiteReplication replication() {
+        return replication;
+    }
+
+    public void replication(SiteReplication changed) {
+        replication = changed;
+    }
+
+    /** Returns a store's site under dr-auto-sync, or an empty string. */
+    public String site(long storeId) {
+        Store store = stores.get(storeId);
+        return store == null ? "" : replication.site(store.info());
     }
 
     /** Returns the region labels. */

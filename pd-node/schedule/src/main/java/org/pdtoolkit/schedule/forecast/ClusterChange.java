@@ -17,6 +17,8 @@ import org.pdtoolkit.schedule.operator.Step;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.replication.SiteLayout;
+import org.pdtoolkit.schedule.replication.SiteReplication;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -122,6 +124,32 @@ public final class ClusterChange {
         return rule.allows(old) != rule.allows(now)
                 || rule.locationLabels().stream()
                         .anyMatch(key -> !old.info().label(key).equals(now.info().label(key)));
+    }
+
+    /** Returns what the change does to dr-auto-sync, and its state if that matters. */
+    public List<String> siteWarnings() {
+        List<String> warnings = new ArrayList<>(siteProblems(after));
+        SiteReplication old = before.replication();
+        SiteReplication mode = after.replication();
+        if (mode.enabled() == old.enabled() && mode.zones().equals(old.zones())) {
+            if (!mode.enabled()) {
+                return List.of();
+            }
+            warnings.removeAll(siteProblems(before));
+        }
+        if (old.enabled() && !mode.enabled()) {
+            warnings.add("without dr-auto-sync, the loss of a site can lose commits");
+        } else if (old.degraded() && affectsPlacement()) {
+            warnings.add(old.summary());
+        }
+        return warnings;
+    }
+
+    private static List<String> siteProblems(Cluster cluster) {
+        return SiteLayout.problems(
+                cluster.replication(),
+                cluster.stores().all().stream().map(Store::info).toList(),
+                rules(cluster));
     }
 
     /** Returns warnings about location labels that stores lack only after the change. */

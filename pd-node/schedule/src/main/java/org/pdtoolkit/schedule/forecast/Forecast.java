@@ -290,6 +290,7 @@ public final class Forecast {
         List<String> warnings = new ArrayList<>();
         found.forEach(obstacle -> warnings.add(obstacle.message()));
         warnings.addAll(change.labelWarnings());
+        warnings.addAll(change.siteWarnings());
         warnings.addAll(Risks.of(change, model, run, regions, found));
         Verdict verdict = unchecked.isEmpty() ? Verdict.FINISHES : Verdict.UNKNOWN;
         List<AffectedRegions> scheduled = new ArrayList<>();

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The result of a {@link Forecast}.
@@ -115,5 +116,11 @@ public record Outcome(
 
     private static String text(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Returns this outcome with more warnings. */
+    public Outcome withWarnings(List<String> more) {
+        return new Outcome(
+                regions, Stream.concat(warnings.stream(), more.stream()).toList(), unchecked, plan);
     }
 }

@@ -9,6 +9,7 @@ import org.pdtoolkit.schedule.forecast.AffectedRegions.Action;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.replication.SiteReplication;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -19,6 +20,7 @@ import org.pdtoolkit.schedule.store.Store;
  */
 public final class RecoveryForecast {
     private final Set<Long> failed;
+    private final SiteReplication replication;
     private final Set<Long> otherSilent = new HashSet<>();
     private final RegionTally recovered = new RegionTally();
     private final RegionTally lost = new RegionTally();
@@ -31,6 +33,7 @@ public final class RecoveryForecast {
      */
     public RecoveryForecast(Set<Long> named, Cluster cluster, ClusterStatus status) {
         failed = new HashSet<>(named);
+        replication = cluster.replication();
         for (Store store : cluster.stores().all()) {
             boolean silent = status.store(store.id()).silent();
             if (store.removed() || (silent && named.isEmpty())) {
@@ -87,6 +90,12 @@ public final class RecoveryForecast {
             warnings.add(
                     "every region keeps its quorum, so no recovery is needed;"
                             + " 'pdctl store delete --destroyed' removes a store safely");
+        }
+        if (replication.enabled()) {
+            warnings.add(
+                    replication.summary()
+                            + "; 'pdctl recover' says whether the surviving stores have all"
+                            + " commits");
         }
         if (!otherSilent.isEmpty()) {
             warnings.add(

@@ -14,6 +14,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.replication.SiteReplication;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
@@ -33,6 +34,7 @@ final class Risks {
             List<Tracked> regions,
             List<Obstacle> obstacles) {
         List<String> warnings = new ArrayList<>(lostTolerance(change, regions));
+        warnings.addAll(lostSite(change, regions));
         double ratio = model.cluster.settings().ratio(Setting.LOW_SPACE_RATIO);
         List<Long> nearlyFull =
                 model.usage().stream()
@@ -81,6 +83,24 @@ final class Risks {
                             + " copied; the time and the disk usage include them");
         }
         return warnings;
+    }
+
+    private static List<String> lostSite(ClusterChange change, List<Tracked> regions) {
+        SiteReplication mode = change.after.replication();
+        RegionTally tally = new RegionTally();
+        for (Tracked one : regions) {
+            if (mode.enabled()
+                    && one.caused
+                    && mode.inBothSites(one.original.peers(), change.before::site)
+                    && !mode.inBothSites(one.region.peers(), change.after::site)) {
+                tally.add(one.original, 1, one.weight);
+            }
+        }
+        return tally.count() == 0
+                ? List.of()
+                : List.of(
+                        "afterwards, dr-auto-sync does not protect %s without a voter in each site"
+                                .formatted(Phrases.count(tally.count(), "region")));
     }
 
     private static boolean exceeds(StoreUsage store, double ratio) {

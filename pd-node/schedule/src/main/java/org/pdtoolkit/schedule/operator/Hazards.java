@@ -12,6 +12,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.replication.SiteReplication;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.StoreAssessment.State;
@@ -100,8 +101,25 @@ public final class Hazards {
                         || losesQuorum(region, then, writes)
                         || losesQuorum(region, then, stays)
                         || losesQuorum(region, then, healthy.and(stays))
-                        || losesQuorum(region, then, reachable.and(stays));
+                        || losesQuorum(region, then, reachable.and(stays))
+                        || losesSite(cluster, region, then, reachable)
+                        || losesSite(cluster, region, then, reachable.and(stays));
         return loses ? Hazard.LOSES_QUORUM : null;
+    }
+
+    /** Returns whether commits would begin to wait for a site that has no available voter. */
+    private static boolean losesSite(
+            Cluster cluster, Region region, List<Peer> then, Predicate<Peer> available) {
+        if (!cluster.replication().needsBothSites()) {
+            return false;
+        }
+        Predicate<List<Peer>> commits =
+                peers ->
+                        SiteReplication.commits(
+                                peers,
+                                i -> cluster.site(peers.get(i).storeId()),
+                                i -> available.test(peers.get(i)));
+        return commits.test(region.peers()) && !commits.test(then);
     }
 
     private static boolean losesQuorum(Region region, List<Peer> then, Predicate<Peer> available) {

@@ -12,6 +12,8 @@ enum Availability {
     UNKNOWN(Cause.STORE_UNKNOWN),
     MAINTENANCE(Cause.MAINTENANCE),
     FULL(Cause.STORE_FULL),
+    /** The store runs, but dr-auto-sync lets no Raft messages reach it. */
+    CUT_OFF(Cause.DR_CUT_OFF),
     /** The store is up, but the region's leader reports the peer as down. */
     PEER_DOWN(Cause.DOWN_PEER),
     CATCHING_UP(Cause.STORE_CATCHING_UP),
@@ -44,6 +46,11 @@ enum Availability {
     /** Returns the cause to report if a quorum needs such a peer; null for {@link #UP}. */
     Cause cause() {
         return cause;
+    }
+
+    /** Returns whether the peer counts, or usually will soon without an administrator. */
+    boolean expected() {
+        return storeUp() || this == LATE || this == UNKNOWN;
     }
 
     /** Returns whether the peer's store accepts writes and is expected to keep running. */

@@ -22,6 +22,12 @@ public enum Cause {
     STORE_CATCHING_UP("%1$s would wait for a restarted store that is still catching up: %2$s"),
     PENDING_PEER("%1$s would lose the quorum: a peer has not caught up on %2$s"),
     OPERATOR("%1$s would lose the quorum after a step of a running operator"),
+    DR_LAST_VOTER(
+            "%1$s would accept no writes: dr-auto-sync waits for both sites, and one would "
+                    + "lose its last voter"),
+    DR_WAITING("%1$s would accept no writes: dr-auto-sync waits for a voter on %2$s"),
+    DR_SWITCHING("%1$s would accept no writes until the stores have changed to async"),
+    DR_CUT_OFF("%1$s would lose the quorum: dr-auto-sync has stopped replicating to %2$s"),
     LAST_TIFLASH_REPLICA("%1$s would lose the last available TiFlash replica"),
     UNKNOWN_OPERATOR("%1$s cannot be checked: a running operator has an unknown kind of step"),
     NOT_REPORTED("%1$s cannot be checked: no heartbeat since the PD leader was elected"),

@@ -12,6 +12,7 @@ import org.pdtoolkit.schedule.operator.Step;
 import org.pdtoolkit.schedule.operator.SwitchWitnesses;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.replication.SiteReplication;
 import org.pdtoolkit.schedule.store.StoreAssessment;
 
 /** The inputs of the checks other than the regions: stores and running operators. Immutable. */
@@ -20,6 +21,7 @@ public final class ClusterFacts {
     private final Map<Long, StoreHealth> byId = new HashMap<>();
     private final Map<Long, List<Step>> steps;
     private final Set<Long> unknownOperators;
+    private final SiteReplication replication;
 
     /**
      * Creates the facts.
@@ -31,10 +33,28 @@ public final class ClusterFacts {
             Collection<StoreHealth> stores,
             Map<Long, List<Step>> steps,
             Set<Long> unknownOperators) {
+        this(stores, steps, unknownOperators, SiteReplication.MAJORITY);
+    }
+
+    private ClusterFacts(
+            Collection<StoreHealth> stores,
+            Map<Long, List<Step>> steps,
+            Set<Long> unknownOperators,
+            SiteReplication replication) {
+        this.replication = replication;
         this.stores = List.copyOf(stores);
         this.steps = new HashMap<>(steps);
         this.unknownOperators = Set.copyOf(unknownOperators);
         stores.forEach(store -> byId.put(store.id(), store));
+    }
+
+    /** Returns these facts under another replication mode than majority. */
+    public ClusterFacts with(SiteReplication mode) {
+        return new ClusterFacts(stores, steps, unknownOperators, mode);
+    }
+
+    SiteReplication replication() {
+        return replication;
     }
 
     List<StoreHealth> stores() {
@@ -103,6 +123,9 @@ public final class ClusterFacts {
             Peer peer = peers.get(i);
             hosts[i] = store(peer.storeId());
             states[i] = Availability.of(hosts[i].voteObstacle(region.id()));
+            if (states[i].storeUp() && replication.cutsOff(peer.storeId())) {
+                states[i] = Availability.CUT_OFF;
+            }
             if (states[i] == Availability.UP
                     && !region.healthy()
                     && !caughtUp.contains(peer.storeId())) {

@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule.outage;
 
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Quorum;
 
@@ -31,6 +32,11 @@ final class Configuration {
 
     Availability state(int index) {
         return states[index];
+    }
+
+    /** Returns the indexes of the voters. */
+    IntStream voters() {
+        return IntStream.range(0, size()).filter(this::votes);
     }
 
     boolean votes(int index) {

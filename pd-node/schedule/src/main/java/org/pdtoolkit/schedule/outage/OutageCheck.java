@@ -12,11 +12,15 @@ import java.util.SortedSet;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.replication.DrState;
+import org.pdtoolkit.schedule.replication.SiteReplication;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 
 /**
  * Checks that every region stays available if a set of stores stops.
@@ -40,6 +44,7 @@ public final class OutageCheck extends RegionSink {
     private final Map<Cause, Tally> tallies = new EnumMap<>(Cause.class);
     private final Set<Long> unconfirmed = new HashSet<>();
     private long affected;
+    private boolean needsAsync;
     private BiConsumer<Cause, Region> listener = (cause, region) -> {};
 
     /**
@@ -80,7 +85,42 @@ public final class OutageCheck extends RegionSink {
                                         List.copyOf(tally.stores),
                                         tally.examples)));
         return new OutageVerdict(
-                sorted(stopping), regions, affected, problems, sorted(unconfirmed));
+                sorted(stopping),
+                regions,
+                affected,
+                problems,
+                sorted(unconfirmed),
+                facts.replication().enabled() ? facts.replication().status().state().text() : "",
+                needsAsync,
+                warnings());
+    }
+
+    private List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (facts.replication().degraded()) {
+            warnings.add(facts.replication().summary());
+        }
+        boolean loses = false;
+        boolean keeps = false;
+        for (StoreHealth store : facts.stores()) {
+            if (store.info().tiflashCompute()) {
+                boolean stops = stopping.contains(store.id());
+                loses |= stops && !store.assessment().absent();
+                // A compute node's disk is only a cache.
+                keeps |=
+                        !stops
+                                && store.assessment()
+                                                .without(StoreAssessment.State.FULL)
+                                                .voteObstacle()
+                                        == null;
+            }
+        }
+        if (loses && !keeps) {
+            warnings.add(
+                    "no TiFlash compute node would remain, so queries that need TiFlash "
+                            + "would fail");
+        }
+        return warnings;
     }
 
     private static List<Long> sorted(Set<Long> ids) {
@@ -129,6 +169,7 @@ public final class OutageCheck extends RegionSink {
                 recordUnavailableVoter(region, current, Availability.LATE);
             } else {
                 relyOn(current, current::votes);
+                checkSites(region, List.of(current), false);
             }
             if (hasPeer) {
                 checkTiflash(region, all);
@@ -156,6 +197,60 @@ public final class OutageCheck extends RegionSink {
             }
             relyOn(peers, peers::votes);
         }
+        checkSites(region, all, true);
+    }
+
+    /**
+     * Checks a region that keeps its majority against the commit rule of dr-auto-sync.
+     *
+     * @param losesVote whether the stop takes a voter; lagging peers matter only then
+     */
+    private void checkSites(Region region, List<Configuration> all, boolean losesVote) {
+        SiteReplication mode = facts.replication();
+        if (!mode.enabled()) {
+            return;
+        }
+        for (Configuration peers : all) {
+            IntFunction<String> sites = i -> mode.site(peers.store(i).info());
+            IntPredicate up =
+                    i ->
+                            !stops(peers, i)
+                                    && (losesVote
+                                            ? peers.state(i) == Availability.UP
+                                            : peers.state(i).storeUp());
+            if (SiteReplication.commits(peers.peers(), sites, up)) {
+                continue;
+            }
+            boolean last = takesLastVoter(peers, sites);
+            needsAsync |= last;
+            if (mode.is(DrState.ASYNC)
+                    && peers.voters()
+                            .filter(up)
+                            .noneMatch(i -> mode.unaware().contains(peers.store(i).id()))) {
+                continue;
+            }
+            if (mode.is(DrState.ASYNC) || mode.is(DrState.ASYNC_WAIT)) {
+                record(Cause.DR_SWITCHING, region, peers, null);
+            } else if (last) {
+                record(Cause.DR_LAST_VOTER, region, peers, null);
+            } else {
+                record(Cause.DR_WAITING, region, peers, null);
+                peers.voters()
+                        .filter(i -> !up.test(i) && !stops(peers, i))
+                        .forEach(i -> tally(Cause.DR_WAITING).stores.add(peers.store(i).id()));
+            }
+            return;
+        }
+    }
+
+    /**
+     * Returns whether commits would wait for the stopped voters even after others have caught up.
+     */
+    private boolean takesLastVoter(Configuration peers, IntFunction<String> sites) {
+        IntPredicate stopped = i -> stops(peers, i);
+        IntPredicate expected = i -> peers.state(i).expected();
+        return SiteReplication.commits(peers.peers(), sites, expected.or(stopped))
+                && !SiteReplication.commits(peers.peers(), sites, expected.and(stopped.negate()));
     }
 
     /**
@@ -258,6 +353,7 @@ public final class OutageCheck extends RegionSink {
     private static String text(Configuration peers, int index) {
         return switch (peers.state(index)) {
             case UP -> "up";
+            case CUT_OFF -> "cut off";
             case PEER_DOWN -> "peer down";
             case PEER_PENDING -> "peer pending";
             case DOWN, LATE, UNKNOWN, MAINTENANCE, FULL, CATCHING_UP ->

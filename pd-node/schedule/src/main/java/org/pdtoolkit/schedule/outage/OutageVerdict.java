@@ -16,13 +16,21 @@ import java.util.stream.Collectors;
  * @param problems the reasons against stopping, one for each cause
  * @param unconfirmed the stores that regions rely on and that have sent nothing within the time
  *     that the caller asked for. They may have failed without PD noticing yet
+ * @param drState the state of dr-auto-sync; empty in majority mode, or if the server does not check
+ *     it
+ * @param needsAsync whether the stop takes the last voter of a site, so that writes continue only
+ *     in state async
+ * @param warnings facts that do not prevent the stop
  */
 public record OutageVerdict(
         List<Long> stores,
         long regions,
         long affected,
         List<Problem> problems,
-        List<Long> unconfirmed) {
+        List<Long> unconfirmed,
+        String drState,
+        boolean needsAsync,
+        List<String> warnings) {
     private static final int NAMED_STORES_MAX = 10;
 
     /**
@@ -56,6 +64,7 @@ public record OutageVerdict(
         stores = List.copyOf(stores);
         problems = List.copyOf(problems);
         unconfirmed = List.copyOf(unconfirmed);
+        warnings = List.copyOf(warnings);
     }
 
     /** Returns whether every region was checked and stays available. */
@@ -83,12 +92,14 @@ public record OutageVerdict(
     /** Returns this verdict without the problem of a cause that the user has accepted. */
     public OutageVerdict accepting(Cause cause) {
         List<Problem> others = problems.stream().filter(problem -> !problem.is(cause)).toList();
-        return new OutageVerdict(stores, regions, affected, others, unconfirmed);
+        return new OutageVerdict(
+                stores, regions, affected, others, unconfirmed, drState, needsAsync, warnings);
     }
 
     /** Returns this verdict after all unconfirmed stores have sent a heartbeat. */
     public OutageVerdict confirmed() {
-        return new OutageVerdict(stores, regions, affected, problems, List.of());
+        return new OutageVerdict(
+                stores, regions, affected, problems, List.of(), drState, needsAsync, warnings);
     }
 
     /** Returns the messages of all problems on one line. */
@@ -118,6 +129,13 @@ public record OutageVerdict(
         json.put("affected_regions", affected);
         json.put("problems", problems.stream().map(OutageVerdict::json).toList());
         json.put("unconfirmed_store_ids", ids(unconfirmed));
+        if (!drState.isEmpty()) {
+            json.put("dr_state", drState);
+            json.put("needs_async", needsAsync);
+        }
+        if (!warnings.isEmpty()) {
+            json.put("warnings", warnings);
+        }
         return json;
     }
 

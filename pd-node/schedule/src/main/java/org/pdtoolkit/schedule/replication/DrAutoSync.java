@@ -1,9 +1,13 @@
 package org.pdtoolkit.schedule.replication;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 
 /**
  * The state machine of dr-auto-sync, for a cluster with a primary zone and a DR zone.
@@ -24,13 +28,25 @@ import java.util.function.Predicate;
  * <p>Source: {@code tickUpdateState} in PD's {@code pkg/replication/replication_mode.go}.
  */
 public final class DrAutoSync {
+    private static final Optional<Transition> CONNECTED_ASYNC =
+            Optional.of(new Transition(DrState.ASYNC, List.of(), true));
+
     private DrAutoSync() {}
 
     /**
      * A transition of the DR state. The target may equal the current state, which is then entered
      * again with a new list of available stores.
      */
-    public record Transition(DrState to, List<Long> availableStores) {
+    public record Transition(DrState to, List<Long> availableStores, boolean connected) {
+        public Transition(DrState to, List<Long> availableStores) {
+            this(to, availableStores, false);
+        }
+
+        /** Returns the status after this transition. */
+        public DrStatus status(long id, long unixMillis) {
+            return new DrStatus(to, id, unixMillis, availableStores, connected);
+        }
+
         public Transition {
             availableStores = List.copyOf(availableStores);
         }
@@ -82,6 +98,81 @@ public final class DrAutoSync {
                 yield recovered.getAsBoolean() ? everywhere(DrState.SYNC) : Optional.empty();
             }
         };
+    }
+
+    /**
+     * Returns the transition that a maintenance asks for, which needs no heartbeats as evidence. It
+     * skips {@code ASYNC_WAIT}, in which TiKV waits for the DR zone but sends it nothing.
+     */
+    public static Optional<Transition> planned(DrStatus now, Collection<Store> stores) {
+        boolean waits = now.state() == DrState.SYNC || now.state() == DrState.SYNC_RECOVER;
+        return waits && held(stores) ? CONNECTED_ASYNC : Optional.empty();
+    }
+
+    /**
+     * Like {@link #next}, but with two cases that PD lacks, in which the state is async and the DR
+     * zone stays connected: a maintenance asks for it, or peers must be replaced while a part of
+     * the DR zone runs. A store that is cut off would never get their snapshots.
+     *
+     * @param downMillis the setting {@code max-store-down-time}
+     * @param now the monotonic time of the store heartbeats
+     */
+    public static Optional<Transition> decide(
+            SiteReplication mode,
+            Collection<Store> stores,
+            Collection<Rule> rules,
+            BooleanSupplier recovered,
+            long downMillis,
+            long now,
+            long unixMillis) {
+        DrZones zones = mode.zones();
+        Optional<Transition> planned = planned(mode.status(), stores);
+        if (planned.isPresent() || !DrAvailability.known(stores, zones, now)) {
+            return planned;
+        }
+        if (mode.status().connected()) {
+            // A store may have stopped just before its maintenance ended.
+            long recent = Math.min(zones.waitStoreMillis(), StoreAssessment.LATE_MILLIS);
+            DrZones strict = new DrZones(zones.label(), zones.primary(), zones.dr(), recent, 0);
+            return !held(stores) && DrAvailability.of(stores, rules, strict, now).bothVote()
+                    ? everywhere(DrState.SYNC_RECOVER)
+                    : Optional.empty();
+        }
+        DrAvailability outlook = DrAvailability.of(stores, rules, zones, now);
+        List<Store> present = stores.stream().filter(store -> !store.removed()).toList();
+        boolean drRuns =
+                present.stream()
+                        .anyMatch(
+                                store ->
+                                        mode.site(store.info()).equals(zones.dr())
+                                                && store.silentMillis(now)
+                                                        < zones.waitStoreMillis());
+        boolean repairs =
+                !outlook.bothVote()
+                        && present.stream()
+                                .anyMatch(
+                                        store ->
+                                                !store.up()
+                                                        || store.silentMillis(now) > downMillis);
+        if ((held(stores) && outlook.bothVote())
+                || (mode.is(DrState.ASYNC)
+                        && outlook.majority()
+                        && drRuns
+                        && (repairs || held(stores)))) {
+            return CONNECTED_ASYNC;
+        }
+        return next(
+                mode.status(),
+                outlook,
+                zones,
+                id -> !mode.unaware().contains(id),
+                recovered,
+                unixMillis);
+    }
+
+    private static boolean held(Collection<Store> stores) {
+        return stores.stream()
+                .anyMatch(store -> store.inMaintenance() && store.maintenance().holdsAsync());
     }
 
     private static boolean allAcknowledged(DrAvailability outlook, Predicate<Long> knows) {

@@ -14,7 +14,7 @@ public enum DrState {
     ASYNC_WAIT,
     /** Writes commit in the primary zone only. */
     ASYNC,
-    /** Writes still commit in the primary zone only, while the DR zone catches up. */
+    /** The DR zone catches up. Each region that has caught up commits in both zones again. */
     SYNC_RECOVER;
 
     /** Returns the name used in PD's API. */

@@ -10,4 +10,9 @@ package org.pdtoolkit.schedule.replication;
  * @param waitRecoverMillis the minimum time in the {@code ASYNC} state before recovery starts
  */
 public record DrZones(
-        String label, String primary, String dr, long waitStoreMillis, long waitRecoverMillis) {}
+        String label, String primary, String dr, long waitStoreMillis, long waitRecoverMillis) {
+    /** Returns the label of a zone, such as {@code site=west}. */
+    public String name(String zone) {
+        return label + "=" + zone;
+    }
+}

@@ -50,6 +50,18 @@ class OutageCheckTest {
                 List.of(9L));
     }
 
+    @Test
+    void warnsOfTheLastComputeNode() {
+        Fixture.store(cluster, 21, Map.of("engine", "tiflash_compute"));
+        Fixture.store(cluster, 22, Map.of("engine", "tiflash_compute"));
+        assertEquals(List.of(), snapshot().okToStop(List.of(21L)).warnings());
+        assertEquals(1, snapshot().okToStop(List.of(21L, 22L)).warnings().size());
+
+        cluster.stores().get(22).heartbeat(StoreStats.NONE, cluster.now() - 21_000);
+        assertEquals(1, snapshot().okToStop(List.of(21L)).warnings().size());
+        assertEquals(List.of(), snapshot().okToStop(List.of(22L)).warnings());
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -1,6 +1,7 @@
 package org.pdtoolkit.schedule.sim;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,7 @@ final class ClusterShape {
     final Map<Long, Node> nodes = new TreeMap<>();
     final int replicas;
     final boolean tiflash;
+    final boolean twoSites;
 
     /** Whether isolation-level forbids two voters in one zone. */
     final boolean isolated;
@@ -82,16 +84,22 @@ final class ClusterShape {
     private final SplittableRandom random;
 
     ClusterShape(SplittableRandom random) {
+        this(random, false);
+    }
+
+    ClusterShape(SplittableRandom random, boolean twoSites) {
+        this.twoSites = twoSites;
         this.random = random;
-        replicas = random.nextInt(6) == 0 ? 5 : 3;
-        boolean ruled = random.nextInt(5) > 0;
-        tiflash = ruled && random.nextInt(3) == 0;
-        int zones = random.nextInt(3) == 0 ? 0 : replicas + random.nextInt(2);
-        isolated = zones > 0 && random.nextInt(3) == 0;
+        replicas = random.nextInt(twoSites ? 2 : 6) == 0 ? 5 : 3;
+        boolean ruled = twoSites || random.nextInt(5) > 0;
+        tiflash = ruled && !twoSites && random.nextInt(3) == 0;
+        int zones = twoSites ? 2 : random.nextInt(3) == 0 ? 0 : replicas + random.nextInt(2);
+        isolated = zones > 2 && random.nextInt(3) == 0;
         boolean equal = random.nextInt(3) == 0;
         int count = Math.max(zones, replicas) + 1 + random.nextInt(5);
         for (int i = 0; i < count; i++) {
-            String zone = "z" + (i < zones ? i : random.nextInt(Math.max(1, zones)));
+            String zone =
+                    "z" + (twoSites ? i % 2 : i < zones ? i : random.nextInt(Math.max(1, zones)));
             Node node = add(zones == 0 ? Map.of() : Map.of("zone", zone), equal);
             node.empty = i >= Math.max(zones, replicas) && random.nextInt(3) == 0;
         }
@@ -145,7 +153,10 @@ final class ClusterShape {
             List<Peer> peers = new ArrayList<>();
             List<String> zones = new ArrayList<>();
             for (Node node : order) {
-                boolean free = node.zone().isEmpty() || !zones.contains(node.zone());
+                boolean free =
+                        node.zone().isEmpty()
+                                || Collections.frequency(zones, node.zone())
+                                        < (twoSites ? TwoSites.voters(node.zone(), replicas) : 1);
                 if (!node.info.tiflash() && free && peers.size() < replicas) {
                     zones.add(node.zone());
                     peers.add(Peer.voter(ids.getAsLong(), node.id()));

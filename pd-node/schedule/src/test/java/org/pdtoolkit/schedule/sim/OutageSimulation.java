@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.SimulatedRegion;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -26,6 +27,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Maintenance;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreInfo;
@@ -69,13 +71,27 @@ final class OutageSimulation {
     /** The operators that the verdict knew; null before the verdict. Later ones do not run. */
     private List<Operator> known;
 
+    /** Null in majority mode. */
+    private final TwoSites sites;
+
     OutageSimulation(long seed) {
+        this(seed, false);
+    }
+
+    OutageSimulation(long seed, boolean twoSites) {
         random = new SplittableRandom(seed);
         world = new SimWorld(random, () -> ++ids);
         int replicas = random.nextInt(3) == 0 ? 5 : 3;
         for (long id = replicas + 1 + random.nextInt(5); id > 0; id--) {
             tikv.add(id);
-            stores.put(id, StoreInfo.of(id, "h" + id + ":1", Map.of("zone", "z" + id % 3)));
+            stores.put(
+                    id,
+                    StoreInfo.of(
+                            id,
+                            "h" + id + ":1",
+                            twoSites && id == 9
+                                    ? Map.of()
+                                    : Map.of("zone", "z" + (twoSites ? (id + 1) % 2 : id % 3))));
         }
         TIFLASH.forEach(
                 id -> stores.put(id, StoreInfo.of(id, "h" + id, Map.of("engine", "tiflash"))));
@@ -89,10 +105,11 @@ final class OutageSimulation {
                         .with(
                                 Setting.LOCATION_LABELS,
                                 random.nextBoolean() ? List.of("zone") : List.of());
+        sites = twoSites ? new TwoSites(world, stores.values()) : null;
         world.fill(2 + random.nextInt(8), tikv);
         world.regions.replaceAll(
                 (id, region) ->
-                        new SimulatedRegion(vary(region.report(now), replicas), world::alive));
+                        new SimulatedRegion(vary(region.report(now), replicas), world::reachable));
         elect(List.of());
         run();
     }
@@ -101,7 +118,14 @@ final class OutageSimulation {
         List<Long> free = new ArrayList<>(tikv);
         List<Peer> peers = new ArrayList<>();
         while (peers.size() <= replicas) {
-            peers.add(Peer.voter(++ids, free.remove(random.nextInt(free.size()))));
+            List<Long> allowed = new ArrayList<>(free);
+            if (sites != null && peers.size() < replicas && random.nextInt(20) > 0) {
+                allowed.retainAll(zone("z" + peers.size() % 2));
+            }
+            List<Long> choices = allowed.isEmpty() ? free : allowed;
+            Long store = choices.get(random.nextInt(choices.size()));
+            free.remove(store);
+            peers.add(Peer.voter(++ids, store));
         }
         Peer spare = peers.remove(replicas);
         switch (random.nextInt(12)) {
@@ -224,6 +248,9 @@ final class OutageSimulation {
     private void elect(List<Region> cache) {
         Cluster cluster = new Cluster(() -> ++ids, random.split());
         cluster.settings(settings);
+        if (sites != null) {
+            TwoSites.setRules(cluster, (int) settings.count(Setting.MAX_REPLICAS));
+        }
         cluster.now(now);
         for (StoreInfo info : stores.values()) {
             Store store = new Store(info);
@@ -241,6 +268,9 @@ final class OutageSimulation {
         world.now(now);
         world.elect();
         pd.cluster().now(now);
+        if (sites != null) {
+            sites.tick(pd.cluster());
+        }
         pd.operators().tick();
         if (known == null) {
             pd.patrol().tick(DiagnosisListener.SILENT, () -> false);
@@ -249,6 +279,9 @@ final class OutageSimulation {
         for (long store : stores.keySet()) {
             if (world.alive(store) && (now / STEP_MILLIS + 3 * store) % BEAT_STEPS == 0) {
                 pd.storeHeartbeat(store, stats(store));
+                if (sites != null) {
+                    sites.onHeartbeat(store);
+                }
             }
         }
         for (Command command : pd.takeCommands()) {
@@ -357,6 +390,10 @@ final class OutageSimulation {
         return pd.cluster().assess(restarted).is(StoreAssessment.State.CATCHING_UP);
     }
 
+    boolean hasOperators() {
+        return !known.isEmpty();
+    }
+
     ClusterSnapshot snapshot() {
         return new ClusterSnapshot(pd.cluster(), pd.operators(), pd.maintenance(), List.of());
     }
@@ -375,6 +412,22 @@ final class OutageSimulation {
         }
         known = List.copyOf(pd.operators().running());
         return verdict;
+    }
+
+    /** Begins a maintenance with {@code --allow-async}, and waits two heartbeats. */
+    void allowAsync(Set<Long> stopping) {
+        stopping.forEach(
+                id ->
+                        pd.maintenance()
+                                .set(id, new Maintenance(0, Long.MAX_VALUE, "admin", 0, true)));
+        for (int i = 0; i <= 2 * BEAT_STEPS; i++) {
+            step();
+        }
+    }
+
+    /** Returns whether every region would commit now without these stores. */
+    boolean commitsWithout(Set<Long> stopped) {
+        return world.regions.keySet().stream().allMatch(id -> commits(id, stopped));
     }
 
     /** Lets the running operators continue for a random time, as while an administrator types. */
@@ -408,12 +461,14 @@ final class OutageSimulation {
         boolean losesVote =
                 peers.stream()
                         .anyMatch(peer -> !peer.isLearner() && stopped.contains(peer.storeId()));
-        return Quorum.serves(
-                peers,
-                i ->
-                        world.alive(peers.get(i).storeId())
-                                && !world.full.contains(peers.get(i).storeId())
-                                && !(losesVote && isBehind(id, peers.get(i))));
+        Predicate<Peer> appends =
+                peer ->
+                        world.reachable(peer.storeId())
+                                && !stopped.contains(peer.storeId())
+                                && !world.full.contains(peer.storeId())
+                                && !(losesVote && isBehind(id, peer));
+        return Quorum.serves(peers, i -> appends.test(peers.get(i)))
+                && (sites == null || sites.commits(world.regions.get(id).report(now), appends));
     }
 
     private boolean serves(SimulatedRegion region) {

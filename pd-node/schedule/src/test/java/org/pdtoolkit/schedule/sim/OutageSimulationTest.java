@@ -70,6 +70,38 @@ class OutageSimulationTest {
     }
 
     @Test
+    void withTwoSitesTheVerdictAgreesWithGroupCommit() {
+        Map<String, Integer> counts = new TreeMap<>();
+        for (long seed = 0; seed < SEEDS; seed++) {
+            OutageSimulation cluster = new OutageSimulation(seed, true);
+            Set<Long> stores = cluster.chooseStores();
+            OutageVerdict verdict = cluster.ask(stores, true);
+            verdict.problems().forEach(problem -> counts.merge(problem.cause(), 1, Integer::sum));
+            if (!verdict.safe() && verdict.accepting(Cause.DR_LAST_VOTER).safe()) {
+                assertTrue(
+                        cluster.hasOperators() || !cluster.commitsWithout(stores),
+                        "a wrong no at seed " + seed + ": " + verdict);
+                cluster.allowAsync(stores);
+                verdict = cluster.ask(stores, true);
+                assertEquals("async", verdict.drState(), "seed " + seed);
+            }
+            if (verdict.safe()) {
+                assertTrue(
+                        cluster.commitsWithout(stores),
+                        "a wrong yes at seed " + seed + ": " + verdict);
+                counts.merge("yes in " + verdict.drState(), 1, Integer::sum);
+            }
+        }
+        System.out.println(SEEDS + " clusters with two sites: " + counts);
+        assertTrue(
+                counts.get("yes in sync") > SEEDS / 5 && counts.get("yes in async") > SEEDS / 20,
+                counts::toString);
+        assertTrue(
+                counts.keySet().containsAll(List.of("dr_waiting", "dr_switching", "dr_cut_off")),
+                counts::toString);
+    }
+
+    @Test
     void withoutTheWaitForHeartbeatsSomeYesIsWrong() {
         assertTrue(
                 LongStream.range(0, SEEDS)

@@ -15,6 +15,7 @@ import org.pdtoolkit.schedule.operator.Step;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionIndex;
+import org.pdtoolkit.schedule.replication.DrState;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
@@ -63,17 +64,30 @@ final class ProgressSimulation {
     private long now = 100_000_000;
     private RuntimeException failure;
 
-    private ProgressSimulation(long seed) {
+    /** Null in majority mode. */
+    private final TwoSites sites;
+
+    private ProgressSimulation(long seed, boolean twoSites) {
         random = new SplittableRandom(seed);
-        shape = new ClusterShape(random);
+        shape = new ClusterShape(random, twoSites);
         world = new SimWorld(random, () -> ++ids);
+        sites =
+                twoSites
+                        ? new TwoSites(
+                                world,
+                                shape.nodes.values().stream().map(node -> node.info).toList())
+                        : null;
         oracle = new RepairOracle(shape, world);
         shape.regions(() -> ++ids).forEach(world::add);
     }
 
     /** Returns a description of the work that was not done in time, or null if there is none. */
     static String violation(long seed) {
-        String violation = new ProgressSimulation(seed).run();
+        return violation(seed, false);
+    }
+
+    static String violation(long seed, boolean twoSites) {
+        String violation = new ProgressSimulation(seed, twoSites).run();
         return violation == null ? null : "seed " + seed + ": " + violation;
     }
 
@@ -93,7 +107,22 @@ final class ProgressSimulation {
             }
             step();
         }
+        if (sites != null && lost.isEmpty() && !returnsToSync()) {
+            return "dr-auto-sync stays in state " + sites.state();
+        }
         return failure == null ? null : failure + " at " + failure.getStackTrace()[0];
+    }
+
+    private boolean returnsToSync() {
+        for (Node node : shape.nodes.values()) {
+            node.maintenance = null;
+            publish(node);
+        }
+        long end = now + MINUTE;
+        while (now < end && sites.state() != DrState.SYNC) {
+            step();
+        }
+        return sites.state() == DrState.SYNC;
     }
 
     private void loseStores() {
@@ -121,6 +150,9 @@ final class ProgressSimulation {
                     Rule.of("tiflash", "all", Rule.Role.LEARNER, 1)
                             .withConstraints(LabelConstraint.in("engine", "tiflash"));
             cluster.rules(cluster.rules().with(Map.of(rule.key(), rule), Map.of()));
+        }
+        if (sites != null) {
+            TwoSites.setRules(cluster, shape.replicas);
         }
         pd = new Scheduling(cluster);
         // No region is hot, and this scheduler's search would take a quarter of the time.
@@ -176,7 +208,13 @@ final class ProgressSimulation {
 
     private void beginMaintenance(Node node) {
         if (shape.nodes.values().stream().allMatch(other -> other.maintenance == null)) {
-            node.maintenance = new Maintenance(now, now + 7 * 1_440 * MINUTE, "admin", 0);
+            node.maintenance =
+                    new Maintenance(
+                            now,
+                            now + 7 * 1_440 * MINUTE,
+                            "admin",
+                            0,
+                            sites != null && random.nextBoolean());
             publish(node);
         }
     }
@@ -260,11 +298,17 @@ final class ProgressSimulation {
                 report(region.getKey(), due);
             }
         }
+        if (sites != null) {
+            sites.tick(pd.cluster());
+        }
         pd.tick(now, () -> false);
         pd.takeCommands().forEach(world::enqueue);
     }
 
     private void beat(Node node) {
+        if (sites != null) {
+            sites.onHeartbeat(node.id());
+        }
         long capacity = node.capacityGib * GIB;
         long used = cache.onStore(node.id()).sizeMib() << 20;
         long free = Math.round((1 - node.usedRatio) * (double) capacity) - used;

@@ -23,10 +23,14 @@ class ProgressSimulationTest {
     }
 
     private static void finish(int seeds) {
+        finish(seeds, false);
+    }
+
+    private static void finish(int seeds, boolean twoSites) {
         long first = Long.getLong("sim.first", 1);
         List<String> violations =
                 LongStream.range(first, first + Long.getLong("sim.seeds", seeds))
-                        .mapToObj(ProgressSimulation::violation)
+                        .mapToObj(seed -> ProgressSimulation.violation(seed, twoSites))
                         .filter(Objects::nonNull)
                         .toList();
         assertTrue(
@@ -53,6 +57,12 @@ class ProgressSimulationTest {
     @Tag("slow")
     void everyPossibleDrainAndRepairFinishes() {
         finish(200);
+    }
+
+    @Test
+    @Tag("slow")
+    void withTwoSitesRepairsFinishAndTheStateReturnsToSync() {
+        finish(40, true);
     }
 
     @Test

@@ -56,6 +56,12 @@ record RepairOracle(ClusterShape shape, SimWorld world) {
                     shape.isolated
                             && !tiflash
                             && chosen.stream().anyMatch(other -> other.zone().equals(node.zone()));
+            clash |=
+                    shape.twoSites
+                            && chosen.stream()
+                                            .filter(other -> other.zone().equals(node.zone()))
+                                            .count()
+                                    >= TwoSites.voters(node.zone(), wanted);
             if (node.info.tiflash() == tiflash
                     && usable(node)
                     && !clash

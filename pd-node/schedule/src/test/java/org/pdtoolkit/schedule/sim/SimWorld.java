@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.SimulatedRegion;
 import org.pdtoolkit.schedule.operator.Command;
@@ -39,6 +40,12 @@ final class SimWorld {
 
     /** The stores that look healthy, but on which no snapshot arrives. */
     final Set<Long> stalled = new TreeSet<>();
+
+    /** The stores that get no Raft messages under dr-auto-sync. */
+    final Set<Long> cutOff = new TreeSet<>();
+
+    /** Decides whether a region that has a majority commits a command. */
+    Predicate<Region> commits = region -> true;
 
     /** The time that each slow store takes for one queued command, by store id. */
     final Map<Long, Long> slow = new TreeMap<>();
@@ -69,6 +76,10 @@ final class SimWorld {
 
     boolean alive(long storeId) {
         return !dead.containsKey(storeId);
+    }
+
+    boolean reachable(long storeId) {
+        return alive(storeId) && !cutOff.contains(storeId);
     }
 
     static Bytes key(int at) {
@@ -106,7 +117,7 @@ final class SimWorld {
     }
 
     void add(Region region) {
-        regions.put(region.id(), new SimulatedRegion(region, this::alive));
+        regions.put(region.id(), new SimulatedRegion(region, this::reachable));
     }
 
     /** Returns the heartbeat that the region's leader would send, or null if it has no leader. */
@@ -220,6 +231,9 @@ final class SimWorld {
         long id = command.region().id();
         SimulatedRegion region = regions.get(id);
         if (region == null || !alive(region.leader())) {
+            return List.of();
+        }
+        if (!commits.test(region.report(now))) {
             return List.of();
         }
         if (command.action() instanceof Command.Merge merge) {

@@ -74,7 +74,11 @@ record EvictionMaintenance(PdClient client) implements StoreMaintenance {
 
     @Override
     public List<String> begin(
-            List<Long> stores, Duration duration, String who, boolean allowTiflashOutage) {
+            List<Long> stores,
+            Duration duration,
+            String who,
+            boolean allowTiflashOutage,
+            boolean allowAsync) {
         Map<Long, StoreStatus> all = StoreStatus.readAll(client);
         Set<Long> evicted = LeaderEvictions.manual(client);
         for (long id : stores) {

@@ -25,7 +25,10 @@ public final class OutageJson {
                 JsonNumbers.unsigned(json, "regions"),
                 JsonNumbers.unsigned(json, "affected_regions"),
                 problems.stream().map(OutageJson::problem).toList(),
-                ids(json, "unconfirmed_store_ids"));
+                ids(json, "unconfirmed_store_ids"),
+                Json.text(json, "dr_state"),
+                Boolean.TRUE.equals(Json.field(json, "needs_async")),
+                Json.list(json, "warnings").stream().map(String::valueOf).toList());
     }
 
     private static OutageVerdict.Problem problem(Object json) {

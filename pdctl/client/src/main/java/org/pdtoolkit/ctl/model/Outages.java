@@ -216,7 +216,8 @@ public final class Outages {
     }
 
     private ClusterFacts facts() {
-        return OperatorSteps.facts(health(leaving()), list("the operators", "operators"));
+        return OperatorSteps.facts(health(leaving()), list("the operators", "operators"))
+                .with(ReplicationStatus.read(client).mode());
     }
 
     /** Returns the stores that are shutting down or that are about to be restarted. */

@@ -62,17 +62,26 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
                 Instant.ofEpochSecond(JsonNumbers.unsigned(item, "since")),
                 Optional.of(Instant.ofEpochSecond(JsonNumbers.unsigned(item, "expires"))),
                 Json.text(item, "who"),
-                JsonNumbers.unsigned(item, "start_timestamp_at_begin"));
+                JsonNumbers.unsigned(item, "start_timestamp_at_begin"),
+                Boolean.TRUE.equals(Json.field(item, "holds_async")));
     }
 
     @Override
     public List<String> begin(
-            List<Long> stores, Duration duration, String who, boolean allowTiflashOutage) {
+            List<Long> stores,
+            Duration duration,
+            String who,
+            boolean allowTiflashOutage,
+            boolean allowAsync) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("store_ids", stores.stream().map(StoreStatus::json).toList());
         body.put("duration", Math.max(1, duration.toSeconds()) + "s");
         body.put("who", who);
         body.put("allow_tiflash_outage", allowTiflashOutage);
+        if (allowAsync) {
+            // Older releases reject the field.
+            body.put("allow_async", true);
+        }
         Object response =
                 Json.parse(client.post("begin the maintenance", PATH, Json.compact(body)).body());
         return Json.list(response, "warnings").stream().map(String::valueOf).toList();

@@ -30,8 +30,20 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
      *
      * @param expires empty if the server does not end the maintenance by itself
      * @param startTime the store's {@link StoreStatus#startTime} at the begin
+     * @param holdsAsync whether the maintenance keeps dr-auto-sync in state async
      */
-    record Entry(long store, Instant since, Optional<Instant> expires, String who, long startTime) {
+    record Entry(
+            long store,
+            Instant since,
+            Optional<Instant> expires,
+            String who,
+            long startTime,
+            boolean holdsAsync) {
+        public Entry(
+                long store, Instant since, Optional<Instant> expires, String who, long startTime) {
+            this(store, since, expires, who, startTime, false);
+        }
+
         /** Returns whether a user began this maintenance, directly or through a restart. */
         public boolean belongsTo(String user) {
             return who.equals(user)
@@ -96,12 +108,17 @@ public sealed interface StoreMaintenance permits ServerMaintenance, EvictionMain
      * Begins or renews the maintenance of stores that the caller has checked.
      *
      * @param allowTiflashOutage whether regions may lose their last TiFlash replica
+     * @param allowAsync whether dr-auto-sync may change to async; only if {@link #isNative}
      * @return warnings for the user
      * @throws CtlException with {@link ExitCode#REFUSED} if the server finds the stop unsafe, or a
      *     store is in a maintenance that {@code who} may not renew
      */
     List<String> begin(
-            List<Long> stores, Duration duration, String who, boolean allowTiflashOutage);
+            List<Long> stores,
+            Duration duration,
+            String who,
+            boolean allowTiflashOutage,
+            boolean allowAsync);
 
     /** Ends the maintenance that one of the owners has begun, whatever the state of the stores. */
     void end(List<Long> stores, Set<String> owners);

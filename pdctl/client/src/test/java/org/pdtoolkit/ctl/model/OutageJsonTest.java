@@ -24,7 +24,15 @@ class OutageJsonTest {
                         List.of(4L),
                         List.of(new OutageVerdict.Example(LARGE, "peers")));
         OutageVerdict verdict =
-                new OutageVerdict(List.of(1L, LARGE), 9, 5, List.of(problem), List.of(2L));
+                new OutageVerdict(
+                        List.of(1L, LARGE),
+                        9,
+                        5,
+                        List.of(problem),
+                        List.of(2L),
+                        "async",
+                        true,
+                        List.of("a warning"));
 
         assertEquals(verdict, OutageJson.verdict(Json.parse(Json.compact(verdict.json()))));
     }

@@ -78,6 +78,7 @@ public final class DoctorCommand {
                 ToleranceChecks.TOLERANCE,
                 () -> new ToleranceChecks(cluster, stores, commands, report).run(call::note));
         new StoreChecks(cluster, stores, commands, report).run(regions.allHaveQuorum());
+        report.attempt(SiteChecks.CHECK, new SiteChecks(cluster, stores, commands, report)::run);
         report.attempt(
                 EvictionChecks.CHECK, new EvictionChecks(cluster, stores, commands, report)::run);
         report.attempt(

@@ -28,11 +28,13 @@ import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.RegionQuorum;
+import org.pdtoolkit.ctl.model.ReplicationStatus;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.TemporarySettings;
 import org.pdtoolkit.ctl.model.TsoMeter;
 import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.schedule.replication.DrState;
 
 /**
  * Reads the samples of {@code top}. If the PD leader does not respond, asks each member instead.
@@ -90,17 +92,27 @@ final class TopPoller {
             }
         }
         Set<String> evicted = new HashSet<>();
+        String sites = "";
         try {
             if (!state.stores().isEmpty()) {
                 addSchedulingAlerts(state, alerts);
                 addEvictions(alerts, evicted);
+                ReplicationStatus replication = ReplicationStatus.read(client);
+                if (replication.mode().degraded()) {
+                    alerts.add(
+                            new Alert(
+                                    replication.mode().is(DrState.ASYNC_WAIT),
+                                    replication.summary()));
+                } else if (replication.mode().enabled()) {
+                    sites = "dr-auto-sync: sync; ";
+                }
             }
         } catch (CtlException e) {
             Cancellation.check();
             alerts.add(new Alert(false, "alerts may be missing: " + e.getMessage()));
         }
         return new TopSample(
-                now(), state, null, known, rate, alerts, evicted, tolerance.line(state));
+                now(), state, null, known, rate, alerts, evicted, sites + tolerance.line(state));
     }
 
     private static LocalTime now() {

@@ -105,6 +105,7 @@ public final class RecoverCommand {
         survey.failures().stream().sorted().forEach(plan::warn);
         if (!plan.findings().contains(Plan.Finding.DECISION_NEEDED)) {
             survey.regions(plan.addresses()).ifPresent(regions -> regions.addTo(plan, shell));
+            survey.addSites(plan, seen);
         }
         return plan;
     }

@@ -23,6 +23,7 @@ import org.pdtoolkit.ctl.command.recover.Observations.Service;
 import org.pdtoolkit.ctl.model.Discovery;
 import org.pdtoolkit.ctl.model.HistoryGroup;
 import org.pdtoolkit.ctl.model.MemberHealth;
+import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
 import org.pdtoolkit.ctl.model.Metrics;
@@ -90,6 +91,38 @@ final class Survey {
             }
         }
         return programs;
+    }
+
+    /** Adds the state of dr-auto-sync in the cluster that the plan works on. */
+    void addSites(Plan plan, Observations seen) {
+        List<MemberReport> members =
+                seen.members().stream()
+                        .map(Observed::report)
+                        .filter(report -> plan.addresses().contains(report.source()))
+                        .toList();
+        if (members.isEmpty()) {
+            return;
+        }
+        MemberIdentity identity = members.get(0).identity();
+        Optional<RegionSteps> served = regions(plan.addresses());
+        try {
+            if (served.isPresent()) {
+                // pd-server does not say whether it was forced.
+                boolean recovered = identity.history().isRecovery() || plan.isPdServer();
+                SiteSteps.addTo(
+                        plan,
+                        new PdClient(
+                                connection.withEndpoints(MemberReport.endpoints(plan.addresses()))),
+                        served.get(),
+                        recovered);
+            } else {
+                SiteSteps.addStored(
+                        plan, members.stream().map(this::clientOf).toList(), identity.clusterId());
+            }
+        } catch (CtlException e) {
+            Cancellation.check();
+            plan.warn("The replication mode was not checked: " + e.getMessage());
+        }
     }
 
     /** Returns why requests to a PD leader failed. */

@@ -15,6 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.cli.ShellCommands;
@@ -25,18 +27,22 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ShutdownGuard;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.Outages;
+import org.pdtoolkit.ctl.model.ReplicationStatus;
 import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreMaintenance.Entry;
 import org.pdtoolkit.ctl.model.StoreReturn;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.outage.Cause;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
+import org.pdtoolkit.schedule.replication.DrState;
 
 /**
  * The steps that {@code store maintenance} and {@code store restart} share. Each outlasts a PD
  * election.
  */
 final class MaintenanceSteps {
+    static final String ALLOW_ASYNC = "--allow-async";
     static final Duration DEFAULT_LIMIT = Duration.ofMinutes(10);
 
     /** How long an interrupted or failed command tries to end its maintenance. */
@@ -54,6 +60,8 @@ final class MaintenanceSteps {
                     Cause.STORE_CATCHING_UP,
                     Cause.PENDING_PEER,
                     Cause.OPERATOR,
+                    Cause.DR_WAITING,
+                    Cause.DR_SWITCHING,
                     Cause.UNKNOWN_OPERATOR,
                     Cause.NOT_REPORTED,
                     Cause.KEY_RANGE_HOLE);
@@ -71,6 +79,7 @@ final class MaintenanceSteps {
     private final Predicate<Entry> owned;
 
     private Consumer<String> progress;
+    private boolean releasedAsync;
 
     MaintenanceSteps(Invocation call, Duration limit, Predicate<Entry> owned) {
         this.owned = owned;
@@ -79,6 +88,12 @@ final class MaintenanceSteps {
         client = call.failFastClient();
         maintenance = StoreMaintenance.of(client);
         progress = call::note;
+    }
+
+    /** Adds the flags that accept a consequence of the stop. */
+    static CommandNode addFlags(CommandNode command) {
+        return StoreSelection.addTiflashFlag(command)
+                .flag(ALLOW_ASYNC, "let dr-auto-sync change to async if writes would stall");
     }
 
     /** Returns {@code user@host} for the record of a maintenance. */
@@ -129,7 +144,77 @@ final class MaintenanceSteps {
                             .toList());
         }
         Cause[] accepted = StoreSelection.accepted(call);
-        return confirm ? outages.okToStop(stores, accepted) : outages.okToStopNow(stores, accepted);
+        if (allowsAsync()) {
+            accepted =
+                    Stream.concat(Stream.of(accepted), Stream.of(Cause.DR_LAST_VOTER))
+                            .toArray(Cause[]::new);
+        }
+        OutageVerdict verdict =
+                confirm
+                        ? outages.okToStop(stores, accepted)
+                        : outages.okToStopNow(stores, accepted);
+        verdict.warnings().forEach(this::warn);
+        if (verdict.has(Cause.DR_LAST_VOTER) && !maintenance.isNative()) {
+            warn(
+                    "this server cannot change to async on request; instead, run 'pdctl "
+                            + "config set replication-mode majority', and set dr-auto-sync again "
+                            + "afterwards");
+        } else if (verdict.needsAsync() && verdict.safe() && maintenance.isNative()) {
+            warn(ReplicationStatus.read(client).mode().asyncRisk());
+        }
+        return verdict;
+    }
+
+    boolean allowsAsync() {
+        return call.flag(ALLOW_ASYNC) && maintenance.isNative();
+    }
+
+    private void warn(String text) {
+        if (warned.add(text)) {
+            call.session().console().note("warning: " + text);
+        }
+    }
+
+    /** Returns why stores in maintenance may not stop yet, or an empty string. */
+    private String whyNotReady(List<Long> stores) {
+        String leaders = maintenance.whyLeadersRemain(stores);
+        return leaders.isEmpty() && allowsAsync()
+                ? new Outages(client).okToStopNow(stores, StoreSelection.accepted(call)).reasons()
+                : leaders;
+    }
+
+    /**
+     * Waits for the state sync if this command has ended the last maintenance that prevented it.
+     */
+    void awaitSync() {
+        if (!releasedAsync) {
+            return;
+        }
+        releasedAsync = false;
+        try {
+            await(this::whyNotSync);
+        } catch (CtlException e) {
+            throw e.exit() == ExitCode.UNKNOWN_OUTCOME
+                    ? e.withHint(
+                            "the maintenance has ended; 'pdctl doctor' shows what "
+                                    + "dr-auto-sync waits for")
+                    : e;
+        }
+    }
+
+    private String whyNotSync() {
+        ReplicationStatus status = ReplicationStatus.read(client);
+        if (status.mode().is(DrState.ASYNC)
+                && (maintenance.list().values().stream().anyMatch(Entry::holdsAsync)
+                        || StoreStatus.readAll(client).values().stream()
+                                .anyMatch(store -> store.isSilent() && !store.isTombstone()))) {
+            warn(status.summary() + "; other stores are down or in maintenance");
+        } else if (status.mode().degraded()) {
+            return status.summary();
+        } else if (status.mode().enabled()) {
+            progress.accept(status.summary());
+        }
+        return "";
     }
 
     /** Returns the temporary reasons against the stop, and throws if there is a lasting one. */
@@ -173,7 +258,7 @@ final class MaintenanceSteps {
                 },
                 () -> {
                     String refused = record(stores, duration, who);
-                    return refused.isEmpty() ? maintenance.whyLeadersRemain(stores) : refused;
+                    return refused.isEmpty() ? whyNotReady(stores) : refused;
                 });
     }
 
@@ -207,10 +292,9 @@ final class MaintenanceSteps {
                                                 group.getValue(),
                                                 duration,
                                                 group.getKey(),
-                                                tiflash))
-                        .stream()
-                        .filter(warned::add)
-                        .forEach(warning -> call.session().console().note("warning: " + warning));
+                                                tiflash,
+                                                allowsAsync()))
+                        .forEach(this::warn);
             }
             return "";
         } catch (CtlException e) {
@@ -283,6 +367,7 @@ final class MaintenanceSteps {
                                     .filter(entry -> stores.contains(entry.store()))
                                     .filter(endable)
                                     .toList();
+                    releasedAsync |= mine.stream().anyMatch(Entry::holdsAsync);
                     if (!mine.isEmpty()) {
                         maintenance.end(
                                 mine.stream().map(Entry::store).toList(),

@@ -10,6 +10,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.Outages;
+import org.pdtoolkit.ctl.model.ReplicationStatus;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -22,7 +23,7 @@ import org.pdtoolkit.schedule.outage.OutageVerdict;
 final class OkToStopCommand {
     private static final String NO_WAIT = "--no-wait";
     private static final String EXAMPLE = "pdctl store ok-to-stop 1";
-    private static final String REPLICATION_MODE = "/pd/api/v1/config/replication-mode";
+
     private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(60);
 
     private OkToStopCommand() {}
@@ -40,7 +41,8 @@ final class OkToStopCommand {
                                 + " and the cause, and exits with 7. Reserves nothing.",
                         "Down and pending peers do not count, nor do stores that are silent, full,"
                                 + " catching up or in maintenance (on pd-server, also evicted)."
-                                + " Witnesses, TiFlash replicas and running operators are checked."
+                                + " Witnesses, TiFlash, dr-auto-sync and running operators "
+                                + "are checked."
                                 + " Any region that lacks a quorum or a heartbeat means no.",
                         "PD shows a failed store as Up for 20 s, so a yes waits up to 15 s for a"
                                 + " new heartbeat of each other store.")
@@ -49,7 +51,7 @@ final class OkToStopCommand {
 
     private static void run(Invocation call) {
         List<Long> stores = StoreSelection.read(call, EXAMPLE);
-        String mode = call.client().get("get the replication mode", REPLICATION_MODE).body();
+        boolean twoSites = ReplicationStatus.read(call.client()).mode().enabled();
         Outages outages = new Outages(call.client(SCAN_TIMEOUT)).onProgress(call::note);
         Cause[] accepted = StoreSelection.accepted(call);
         OutageVerdict verdict =
@@ -57,6 +59,7 @@ final class OkToStopCommand {
                         ? outages.okToStopNow(stores, accepted)
                         : outages.okToStop(stores, accepted);
         call.show(new VerdictView(verdict));
+        verdict.warnings().forEach(text -> call.session().console().note("warning: " + text));
         if (call.settings().connection().isOffline()) {
             call.note(
                     "this verdict is for "
@@ -72,9 +75,10 @@ final class OkToStopCommand {
             }
             throw refusal(verdict);
         }
-        if (!Json.text(Json.parse(mode), "replication-mode").equals("majority")) {
+        if (twoSites && verdict.drState().isEmpty()) {
             call.note(
-                    "dr-auto-sync was not checked: while it is synchronous, writes also need a"
+                    "dr-auto-sync was not checked by this older pd-node: while it is "
+                            + "synchronous, writes also need a"
                             + " replica in each datacenter, and stall until PD switches to async");
         }
     }
@@ -113,6 +117,13 @@ final class OkToStopCommand {
             case STORE_FULL -> "free disk space on " + others + " first";
             case STORE_CATCHING_UP -> "try again in a minute; catching up takes at most five";
             case PENDING_PEER -> "try again when 'pdctl region check pending-peer' is empty";
+            case DR_LAST_VOTER ->
+                    "let PD change to async first: use 'pdctl store maintenance begin' or "
+                            + "'pdctl store restart' with "
+                            + MaintenanceSteps.ALLOW_ASYNC;
+            case DR_WAITING, DR_SWITCHING, DR_CUT_OFF ->
+                    "try again when the state has changed; 'pdctl doctor' shows what "
+                            + "dr-auto-sync waits for";
             case LAST_TIFLASH_REPLICA ->
                     "add a TiFlash replica, or accept that TiFlash queries fail: "
                             + StoreSelection.ALLOW_TIFLASH;
@@ -139,7 +150,13 @@ final class OkToStopCommand {
                                         OutageVerdict.storeNames(verdict.stores()),
                                         verdict.affected(),
                                         verdict.regions());
-                return new Table(List.of(), List.of(List.of(text)));
+                return new Table(
+                        List.of(),
+                        List.of(
+                                List.of(
+                                        verdict.drState().isEmpty()
+                                                ? text
+                                                : text + "; dr-auto-sync: " + verdict.drState())));
             }
             List<List<String>> rows = new ArrayList<>();
             for (OutageVerdict.Problem problem : verdict.problems()) {

@@ -114,6 +114,7 @@ final class RollingRestart {
                                     ? ""
                                     : "; about " + Times.span(left) + " to go"));
             steps.noteEvictions(ids(group));
+            steps.awaitSync();
         }
         showResults();
     }

@@ -53,7 +53,7 @@ final class StoreMaintenanceCommand {
         CommandNode node =
                 CommandNode.command(
                         "begin", "Prepares stores for a stop.", StoreMaintenanceCommand::begin);
-        StoreSelection.addTiflashFlag(StoreSelection.addTo(node));
+        MaintenanceSteps.addFlags(StoreSelection.addTo(node));
         return Poller.withLimit(node, WAIT)
                 .option(
                         FOR,
@@ -84,7 +84,9 @@ final class StoreMaintenanceCommand {
                 .about(
                         "Waits until the stores send heartbeats and have caught up, then lets the"
                                 + " leaders return. After a timeout, the maintenance continues. A"
-                                + " leader eviction that existed before the maintenance stays.")
+                                + " leader eviction that existed before the maintenance "
+                                + "stays. After --allow-async, also waits for the state "
+                                + "sync.")
                 .example(END);
     }
 
@@ -206,7 +208,9 @@ final class StoreMaintenanceCommand {
         }
         StoreMaintenance preview = StoreMaintenance.of(call.client());
         boolean tiflash = call.flag(StoreSelection.ALLOW_TIFLASH);
-        byOwner.forEach((owner, stores) -> preview.begin(stores, duration, owner, tiflash));
+        byOwner.forEach(
+                (owner, stores) ->
+                        preview.begin(stores, duration, owner, tiflash, steps.allowsAsync()));
     }
 
     private static void end(Invocation call) {
@@ -267,6 +271,9 @@ final class StoreMaintenanceCommand {
             }
         }
         steps.noteEvictions(present);
+        if (!call.flag(NOW)) {
+            steps.awaitSync();
+        }
         call.success(Map.of("store_ids", ids.stream().map(StoreStatus::json).toList()));
     }
 

@@ -46,7 +46,7 @@ final class StoreRestartCommand {
                         CompletionSource.LABELS)
                 .flag(RESUME, "continue the last restart after a failure");
         Poller.withLimit(node, "maximum time for COMMAND or a wait, default 10m");
-        return Confirmation.flag(StoreSelection.addTiflashFlag(node))
+        return Confirmation.flag(MaintenanceSteps.addFlags(node))
                 .about(
                         "Runs COMMAND for each given store, or for all, during a"
                                 + " maintenance, with STORE_ID, STORE_ADDRESS, STORE_HOST and"
@@ -191,9 +191,9 @@ final class StoreRestartCommand {
                 command.append(' ').append(option).append(' ').append(ShellCommands.quoted(value));
             }
         }
-        return command
-                + (call.flag(StoreSelection.ALLOW_TIFLASH)
-                        ? " " + StoreSelection.ALLOW_TIFLASH
-                        : "");
+        for (String flag : List.of(StoreSelection.ALLOW_TIFLASH, MaintenanceSteps.ALLOW_ASYNC)) {
+            command.append(call.flag(flag) ? " " + flag : "");
+        }
+        return command.toString();
     }
 }

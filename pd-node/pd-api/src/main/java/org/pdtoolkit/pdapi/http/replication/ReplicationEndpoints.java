@@ -56,7 +56,11 @@ public final class ReplicationEndpoints implements HttpEndpoints {
             GoJson.unsignedField(json, "state_id", status.id());
         }
         json.writeBooleanField(
-                "acid_consistent", status != null && status.state() != DrState.SYNC_RECOVER);
+                "acid_consistent",
+                status != null && status.state() != DrState.SYNC_RECOVER && !status.connected());
+        if (status != null && status.connected()) {
+            json.writeBooleanField("dr_connected", true);
+        }
         if (progress.totalRegions() > 0) {
             json.writeNumberField("total_regions", progress.totalRegions());
         }

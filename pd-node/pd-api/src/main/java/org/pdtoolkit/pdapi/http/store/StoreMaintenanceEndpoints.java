@@ -38,7 +38,7 @@ import org.pdtoolkit.wire.RequestErrors;
 public final class StoreMaintenanceEndpoints implements HttpEndpoints {
     private static final String PATH = "/stores/maintenance";
     private static final Set<String> FIELDS =
-            Set.of("store_ids", "duration", "who", "force", "allow_tiflash_outage");
+            Set.of("store_ids", "duration", "who", "force", "allow_tiflash_outage", "allow_async");
     private static final long MILLIS_MIN = 1_000;
     private static final long MILLIS_MAX = TimeUnit.DAYS.toMillis(7);
     private static final int WHO_CHARS_MAX = 256;
@@ -69,7 +69,8 @@ public final class StoreMaintenanceEndpoints implements HttpEndpoints {
         if (!FIELDS.containsAll(body.keySet())) {
             throw invalid(
                     "body",
-                    "only the fields store_ids, duration, who, force, allow_tiflash_outage");
+                    "only the fields store_ids, duration, who, force, allow_tiflash_outage,"
+                            + " allow_async");
         }
         boolean force = flag(body, "force");
         List<Cause> accepted =
@@ -81,7 +82,8 @@ public final class StoreMaintenanceEndpoints implements HttpEndpoints {
                         storeIds(body.get("store_ids")),
                         millis(body.get("duration")),
                         who(call, body.get("who")),
-                        force ? List.of(Cause.values()) : accepted);
+                        force ? List.of(Cause.values()) : accepted,
+                        flag(body, "allow_async"));
         return requests.begin(request).thenApply(StoreMaintenanceEndpoints::reply);
     }
 
@@ -199,6 +201,7 @@ public final class StoreMaintenanceEndpoints implements HttpEndpoints {
         json.put("lagging_regions", (long) progress.lagging());
         json.put("unconfirmed_regions", (long) progress.unconfirmed());
         json.put("caught_up", progress.caughtUp());
+        json.put("holds_async", status.maintenance().holdsAsync());
         return json;
     }
 

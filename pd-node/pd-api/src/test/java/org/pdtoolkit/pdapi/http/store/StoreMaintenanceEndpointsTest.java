@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,11 @@ import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.replication.DrState;
+import org.pdtoolkit.schedule.replication.DrStatus;
+import org.pdtoolkit.schedule.replication.DrZones;
+import org.pdtoolkit.schedule.replication.SiteReplication;
+import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
@@ -132,6 +138,33 @@ class StoreMaintenanceEndpointsTest {
     }
 
     @Test
+    void onlyAStopThatNeedsAsyncAndAllowsItHoldsThatState() {
+        for (long id = 1; id <= 3; id++) {
+            state.stores()
+                    .get(id)
+                    .info(StoreInfo.of(id, "s" + id, Map.of("site", id < 3 ? "east" : "west")));
+        }
+        state.replication(
+                new SiteReplication(
+                        true,
+                        new DrZones("site", "east", "west", 0, 0),
+                        new DrStatus(DrState.SYNC, 1, 0, List.of()),
+                        Set.of()));
+        String body = "{'store_ids':[%s],'duration':'30m','%s':true}";
+
+        assertHas(begin("3", "30m"), "409 ", "dr_last_voter");
+        assertHas(
+                response(send("POST", "", body.formatted(4, "allow_async"))),
+                "'holds_async': false");
+        assertHas(response(send("POST", "", body.formatted(3, "force"))), "'holds_async': false");
+        assertHas(
+                response(send("POST", "", body.formatted(3, "allow_async"))),
+                "'holds_async': true",
+                "commits are lost");
+        assertHas(response(send("POST", "", body.formatted(1, "allow_async"))), "409 ");
+    }
+
+    @Test
     void onlyTheOwnerRenewsAnExclusiveMaintenance() {
         String begin = "{'store_ids':[%s],'duration':'30m','who':'%s'}";
         for (String owner : List.of("ana (exclusive)", "ana (restart)")) {
@@ -173,7 +206,8 @@ class StoreMaintenanceEndpointsTest {
                         + "'start_timestamp': 7,'last_heartbeat': 110,'leader_count': 0,"
                         + "'leaders_moved': true,'connected': true,'restarted': false,"
                         + "'busy': false,'region_count': 1,'lagging_regions': 0,"
-                        + "'unconfirmed_regions': 0,'caught_up': true}]}",
+                        + "'unconfirmed_regions': 0,'caught_up': true,"
+                        + "'holds_async': false}]}",
                 response(send("GET", "", "")));
     }
 
