@@ -19,7 +19,6 @@ import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.replication.DrAutoSync;
 import org.pdtoolkit.schedule.replication.DrRecovery;
 import org.pdtoolkit.schedule.replication.DrState;
@@ -242,7 +241,7 @@ public final class ReplicationMode {
                 all,
                 view.rules().all(),
                 () -> recovery.updateProgress(view.regions()),
-                view.settings().millis(Setting.MAX_STORE_DOWN_TIME),
+                store -> view.assess(store).presumedDown(),
                 view.now(),
                 now);
     }

@@ -114,7 +114,7 @@ public final class DrAutoSync {
      * zone stays connected: a maintenance asks for it, or peers must be replaced while a part of
      * the DR zone runs. A store that is cut off would never get their snapshots.
      *
-     * @param downMillis the setting {@code max-store-down-time}
+     * @param down returns whether a store has been silent for {@code max-store-down-time}
      * @param now the monotonic time of the store heartbeats
      */
     public static Optional<Transition> decide(
@@ -122,7 +122,7 @@ public final class DrAutoSync {
             Collection<Store> stores,
             Collection<Rule> rules,
             BooleanSupplier recovered,
-            long downMillis,
+            Predicate<Store> down,
             long now,
             long unixMillis) {
         DrZones zones = mode.zones();
@@ -149,11 +149,7 @@ public final class DrAutoSync {
                                                         < zones.waitStoreMillis());
         boolean repairs =
                 !outlook.bothVote()
-                        && present.stream()
-                                .anyMatch(
-                                        store ->
-                                                !store.up()
-                                                        || store.silentMillis(now) > downMillis);
+                        && present.stream().anyMatch(store -> !store.up() || down.test(store));
         if ((held(stores) && outlook.bothVote())
                 || (mode.is(DrState.ASYNC)
                         && outlook.majority()

@@ -127,9 +127,9 @@ public record SiteReplication(boolean enabled, DrZones zones, DrStatus status, S
 
     /** Returns what a planned change to async risks. */
     public String asyncRisk() {
-        return ("dr-auto-sync stays in state async until this maintenance ends or expires. "
-                        + "If %s is lost before the state is sync again, commits are lost, and %s may"
-                        + " hold partial transactions")
+        return ("dr-auto-sync stays in state async until this maintenance ends or"
+                        + " expires. If %s is lost before the state is sync again,"
+                        + " commits are lost, and %s may hold partial transactions")
                 .formatted(zones.name(zones.primary()), zones.name(zones.dr()));
     }
 }

@@ -12,6 +12,7 @@ import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorBuilder;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.operator.OperatorFactory;
 import org.pdtoolkit.schedule.operator.OperatorKind;
@@ -159,6 +160,11 @@ final class LeaderEviction {
                                             balance.sourceScore(store)
                                                     <= balance.targetScore(target))
                             .map(Store::id)
+                            .filter(
+                                    id ->
+                                            id == target.id()
+                                                    || OperatorBuilder.mayLead(
+                                                            cluster, region, region.peerOn(id)))
                             .toList();
             try {
                 Operator operator =

@@ -302,6 +302,9 @@ final class ProgressSimulation {
             sites.tick(pd.cluster());
         }
         pd.tick(now, () -> false);
+        if (sites != null) {
+            TwoSites.checkEvictions(pd);
+        }
         pd.takeCommands().forEach(world::enqueue);
     }
 

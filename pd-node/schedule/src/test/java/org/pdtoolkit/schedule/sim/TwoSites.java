@@ -1,5 +1,7 @@
 package org.pdtoolkit.schedule.sim;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,9 +11,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.SimulatedRegion;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.TransferLeader;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
@@ -65,6 +69,17 @@ final class TwoSites {
         cluster.rules(cluster.rules().with(Map.of(east.key(), east, west.key(), west), Map.of()));
     }
 
+    /** Checks that no eviction offers a leader to the site whose rule has only followers. */
+    static void checkEvictions(Scheduling pd) {
+        for (Operator operator : pd.operators().running()) {
+            if (operator.steps().get(0) instanceof TransferLeader transfer) {
+                assertTrue(
+                        transfer.any().stream().map(pd.cluster()::site).noneMatch(WEST::equals),
+                        operator::toString);
+            }
+        }
+    }
+
     DrState state() {
         return status.state();
     }
@@ -84,7 +99,7 @@ final class TwoSites {
                         () ->
                                 world.regions.values().stream()
                                         .allMatch(region -> caughtUp(region.report(now))),
-                        pd.settings().millis(Setting.MAX_STORE_DOWN_TIME),
+                        store -> pd.assess(store).presumedDown(),
                         now,
                         now)
                 .ifPresent(move -> status = move.status(status.id() + 1, now));

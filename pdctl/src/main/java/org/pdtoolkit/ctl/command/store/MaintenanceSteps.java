@@ -93,7 +93,7 @@ final class MaintenanceSteps {
     /** Adds the flags that accept a consequence of the stop. */
     static CommandNode addFlags(CommandNode command) {
         return StoreSelection.addTiflashFlag(command)
-                .flag(ALLOW_ASYNC, "let dr-auto-sync change to async if writes would stall");
+                .flag(ALLOW_ASYNC, "let dr-auto-sync change to async, not stall");
     }
 
     /** Returns {@code user@host} for the record of a maintenance. */

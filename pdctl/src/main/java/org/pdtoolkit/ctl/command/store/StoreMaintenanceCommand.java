@@ -64,13 +64,12 @@ final class StoreMaintenanceCommand {
                         EXCLUSIVE,
                         "let no other user renew the maintenance, or end it without --force")
                 .about(
-                        "Checks that every region keeps a quorum, also without the other stores in"
-                                + " maintenance, and moves the leaders away. Exits with 0 when the"
-                                + " stores may stop, and with 7 if that is not safe. A failure or"
-                                + " Ctrl-C undoes the command. Run it again to extend the time.",
-                        "pd-node does not replace the stores' peers unless a region is at risk."
-                                + " On pd-server, the command adds leader evictions, which neither"
-                                + " expire nor delay repairs.")
+                        "Runs ok-to-stop and moves the leaders away. Exits with 0 when the stores"
+                                + " may stop, or with 7. A failure or Ctrl-C undoes it; a second"
+                                + " run extends it.",
+                        "pd-node replaces the stores' peers only for regions at risk. On"
+                                + " pd-server, adds leader evictions, which neither expire nor"
+                                + " delay repairs.")
                 .example(BEGIN, "pdctl store maintenance begin --label zone=z1 --for 2h");
     }
 
