@@ -304,6 +304,25 @@ tests:
         exp_samples:
           - {labels: '{alertname="PdSitesNotInSync"}', value: 1}
 
+  - name: PdChangefeedBehind
+    interval: 1m
+    input_series:
+      - series: 'pd_gc_lag_seconds{job="pd",cluster="main",instance="pd1",keyspace="none",holder="ticdc-default-7"}'
+        values: '25200x90'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="PdChangefeedBehind"}', value: 1}
+    alert_rule_test:
+      - alertname: PdChangefeedBehind
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: pd, cluster: main, keyspace: none, holder: ticdc-default-7, severity: warning}
+            exp_annotations:
+              summary: A changefeed in cluster main is 7h 0m 0s behind, and fails when that reaches TiCDC's gc-ttl.
+              next_step: Run pdctl doctor, which names the changefeed and the time left to resume it.
+
   - name: PdGcBehind
     interval: 1m
     input_series:

@@ -229,3 +229,11 @@ groups:
         annotations:
           summary: "GC in cluster {{ $labels.cluster }} (keyspace {{ $labels.keyspace }}) is {{ $value | humanizeDuration }} behind, held by {{ $labels.holder }}."
           next_step: "Run pdctl doctor, which names the service, barrier or transaction."
+      - alert: PdChangefeedBehind
+        expr: max by (job, cluster, keyspace, holder) (pd_gc_lag_seconds{job=~"pd|.+-.+-pd",holder=~"ticdc-.+"}) > 21600
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A changefeed in cluster {{ $labels.cluster }} is {{ $value | humanizeDuration }} behind, and fails when that reaches TiCDC's gc-ttl."
+          next_step: "Run pdctl doctor, which names the changefeed and the time left to resume it."

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -172,9 +173,78 @@ class GcLagTest {
         assertTrue(found.startsWith("gc\t" + verdict) && found.contains(phrase), found);
     }
 
-    @Test
-    void theServerOfAnOldTransactionIsNamedByItsAddress() {
-        unified(30, 30, 1, 900);
+    @ParameterizedTest
+    @CsvSource({
+        "ticdc-a-7, 1, 24, ok, is 1h old",
+        "ticdc-a-7, 7, 72, ok, is 7h old",
+        "ticdc-a-7, 22, 24, warning, for changefeed orders; about 2h",
+        "ticdc-a-7, 1, 2, warning, for changefeed orders; about 1h",
+        "ticdc-a-7, 20, 4, warning, or TiCDC is down",
+        "pitr_pause_safepoint, 20, 4, warning, log backup task pitr (paused); about 4h",
+        "log-backup-coordinator, 30, 24, warning, for log backup task pitr",
+        "br-1f, 30, 1, warning, for a BR backup"
+    })
+    void aHolderIsNamedWhileItCanBeResumed(
+            String id, long hours, long ttlHours, String verdict, String phrase) {
+        byte[] member =
+                proto(1, MemberChangesTest.FIRST_ID, 2, "pd1", 3, "http://h1:2380", 4, pd.url());
+        pd.on("MemberList", call -> call.reply(proto(1, proto(1, 7), 2, member)));
+        String feeds = "/tidb/cdc/a/default/changefeed/";
+        Map<String, String> records =
+                Map.of(
+                        feeds + "status/orders",
+                        "{\"checkpoint-ts\":" + (hoursAgo(hours) + 1) + "}",
+                        feeds + "status/current",
+                        "{\"checkpoint-ts\":" + hoursAgo(0) + "}",
+                        feeds + "status/lost",
+                        "{\"checkpoint-ts\":" + hoursAgo(99) + "}",
+                        feeds + "info/orders",
+                        "secret",
+                        "/tidb/br-stream/info/pitr",
+                        "secret");
+        List<String> sent = new CopyOnWriteArrayList<>();
+        pd.on(
+                "Range",
+                call -> {
+                    List<Object> pairs = new ArrayList<>();
+                    records.forEach(
+                            (key, value) -> {
+                                if (key.startsWith(call.request().text(1))) {
+                                    String shown = call.request().number(8) == 1 ? "" : value;
+                                    sent.add(shown);
+                                    pairs.addAll(List.of(2, proto(1, key, 5, shown)));
+                                }
+                            });
+                    call.reply(proto(pairs.toArray()));
+                });
+        Object service =
+                Map.of(
+                        "service_id",
+                        id,
+                        "safe_point",
+                        hoursAgo(hours),
+                        "expired_at",
+                        now.getEpochSecond() + ttlHours * 3_600 + 1_800);
+        pd.get(
+                "v1/gc/safepoint",
+                Json.compact(
+                        Map.of(
+                                "gc_safe_point",
+                                hoursAgo(hours),
+                                "service_gc_safe_points",
+                                List.of(service))));
+        String found = findings();
+        assertTrue(found.startsWith("gc\t" + verdict) && found.contains(phrase), found);
+        assertEquals(
+                id.startsWith("ticdc"),
+                run("service-gc-safepoint -o table").contains("changefeed orders"));
+        assertFalse(sent.contains("secret"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 1d6h", "13, 13h"})
+    void theServerOfAnOldTransactionIsNamedByItsAddress(long hours, String age) {
+        unified(hours, hours, 1, 900);
         pd.on(
                 "Range",
                 call -> {
@@ -192,10 +262,10 @@ class GcLagTest {
                                                     1,
                                                     key + "uuid",
                                                     5,
-                                                    Long.toString(hoursAgo(30)))));
+                                                    Long.toString(hoursAgo(hours)))));
                 });
         String found = findings();
-        assertTrue(found.contains("the TiDB server 10.0.0.7:4000 has run for 1d6h"), found);
+        assertTrue(found.contains("the TiDB server 10.0.0.7:4000 has run for " + age), found);
     }
 
     @ParameterizedTest
@@ -219,7 +289,7 @@ class GcLagTest {
                             "service_id",
                             id,
                             "safe_point",
-                            hoursAgo(1),
+                            hoursAgo(0),
                             "expired_at",
                             now.getEpochSecond() + ttl));
         }

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.client.Json;
 
 /** {@code table}, {@code --table} and table names, with the responses of a real TiDB. */
@@ -197,7 +199,11 @@ class TableTest {
         String key = "key t" + cluster.id("orders") + "_r7";
         String list = "region keys ''";
         for (String line :
-                List.of(key, list, list + " -o table", "region --table t" + cluster.id("orders"))) {
+                List.of(
+                        key,
+                        list,
+                        list + " -o table",
+                        "region --tidb off --table t" + cluster.id("orders"))) {
             assertFalse(piped(line).contains("shop"), line);
             assertFalse(shown(line + " -o json").contains("shop"), line);
         }
@@ -246,7 +252,16 @@ class TableTest {
         table shop.order | 3 | did you mean orders?
         table shp.orders | 3 | did you mean shop?
         table shop.recent | 3 | is a view
-        table --sort age | 2 | invalid --sort
+        region --table shop.visits(p9) | 3 | has no partition p9
+                    region --table "shop.orders row 7" | 2 | is a key
+                    region key "shop.visits row 7" | 2 | is partitioned
+                    region key "shop.orders row 15~" | 2 | 64-bit integer
+                    region key "shop.orders row (1,2)" | 2 | too many values
+                    region key --format table "meta DB:2" | 2 | not a complete key
+                    region key --format table t45_r15~ | 2 | not a complete key
+                    region key --format table shop.orders --tidb off | 2 | turned off
+                    table shop.orders --store 1 | 2 | only to the list
+                    table --sort age | 2 | invalid --sort
         region --table shop | 2 | expected DB.TABLE
         region 5 --table shop.orders | 2 | cannot be combined
         region topread query --table t5 | 2 | cannot sort by queries
@@ -260,6 +275,93 @@ class TableTest {
     }
 
     @Test
+    void everyPrintedKeyAndRowCanBeTypedBack() {
+        for (String table : List.of("shop.orders", "shop.visits")) {
+            for (Object region :
+                    Json.list(Json.parse(piped("region --names --table " + table)), "regions")) {
+                String name = Json.text(region, "start_name");
+                assertEquals(
+                        Json.text(region, "start_key") + "\n",
+                        piped("key --names -o raw --jq .hex \"" + name + "\""),
+                        name);
+            }
+        }
+        for (String flags : List.of("--indexes", "--indexes --partitions")) {
+            List<String> rows =
+                    piped("table shop -o table " + flags)
+                            .lines()
+                            .filter(row -> row.startsWith("shop."))
+                            .toList();
+            assertTrue(rows.size() > 5, rows.toString());
+            for (String row : rows) {
+                String[] cells = row.split(" {2,}", -1);
+                assertEquals(
+                        cells[2] + "\n",
+                        piped("region --jq .count --table '" + cells[0] + "'"),
+                        row);
+            }
+        }
+        assertEquals(
+                piped("region --table shop.visits"),
+                piped("region --table t" + cluster.id("visits")));
+        assertEquals(
+                piped("region --table t" + cluster.partitionIds().get(1)),
+                piped("region --table shop.visits(P1)"));
+        assertEquals("1\n", piped("table shop.visits(p1) --jq .regions"));
+        assertEquals("612E62\n", piped("key a.b -o raw --jq .hex"));
+    }
+
+    @Test
+    void theListCountsOnlyTheRegionsOfAStoreOrMisplacedOnes() throws IOException {
+        cluster.pd.on(
+                "GET /pd/api/v1/regions/store/1", 200, piped("region --table shop.visits(p2)"));
+        assertEquals("p2\n", piped("table --store 1 --partitions -o raw --jq .[].partition"));
+        assertTrue(shown("table shop --misplaced").startsWith("No table has regions that"));
+        restart(line -> line.replace("\"values\":[\"z1\"]", "\"values\":[\"z2\"]"));
+        assertEquals("订单 2026\n", piped("table --misplaced -o raw --jq .[].table"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, 0, false", "96, 0, true", "1, 600000000, true"})
+    void systemTablesInASharedRegionAreHiddenOnlyIfSmallAndIdle(
+            int mib, long written, boolean listed) throws IOException {
+        String flow = "\"approximate_size\":" + mib + ",\"written_bytes\":" + written;
+        restart(line -> line.contains("/regions/key") ? ONE_REGION.formatted(flow) : line);
+        String screen = shown("table");
+        assertEquals(listed, screen.contains("\nmysql."), screen);
+        assertTrue(screen.contains("shop.orders"), screen);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"[tikv:9005]Region is unavailable", "[schema:1146]Table does not exist"})
+    void withoutDefinitionsTheListedNamesRemain(String error) throws IOException {
+        restart(
+                line ->
+                        line.replaceFirst(
+                                "^(tidb /(?:db-table/|schema\\?)\\S+) .*", "$1 400 " + error));
+        String list = shown("table");
+        assertTrue(
+                list.contains("\nshop.orders ")
+                        && list.contains("\nt" + cluster.partitionIds().get(1) + " "),
+                list);
+        assertEquals("7\n", piped("table shop.orders --jq .regions"));
+        if (error.contains("tikv")) {
+            assertTrue(
+                    shown("key t" + cluster.id("orders") + "_r7").endsWith("shop.orders row 7\n"));
+        }
+        assertNotEquals(0, Cli.run(cluster.args("key 'shop.orders row 7'")).exit());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60, 60", "60s, 60", "1h30m, 5400"})
+    void aRecoveryTakesSecondsOrADuration(String typed, int seconds) {
+        cluster.pd.on("POST /pd/api/v1/admin/unsafe/remove-failed-stores", 200, "\"ok\"");
+        piped("unsafe remove-failed-stores 4 --yes --timeout " + typed);
+        assertTrue(cluster.pd.requests().toString().contains("\"timeout\":" + seconds + "}"));
+    }
+
+    @Test
     void namesStayText() throws IOException {
         assertTrue(piped("table shop -o csv").contains("shop,'=a/b<c>,"));
         restart(line -> line.replace("\"O\":\"orders\"", "\"O\":\"a\\u001b[2J\\nb`\""));
@@ -267,7 +369,7 @@ class TableTest {
             assertTrue(shown(line).contains("shop.`a\\u001b[2J\\u000ab```"), shown(line));
         }
         assertEquals(
-                List.of("shop.=a/b<c>", "shop.recent", "shop.visits"),
+                List.of("shop.=a/b<c>", "shop.visits"),
                 piped("__names tables")
                         .lines()
                         .filter(name -> name.startsWith("shop."))

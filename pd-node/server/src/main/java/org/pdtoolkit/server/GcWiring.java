@@ -8,6 +8,7 @@ import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.gc.GcCalls;
 import org.pdtoolkit.pdapi.grpc.gc.LegacyGcCalls;
+import org.pdtoolkit.pdapi.http.gc.ComponentEndpoints;
 import org.pdtoolkit.pdapi.http.gc.GcEndpoints;
 import org.pdtoolkit.pdapi.http.gc.GcHoldEndpoints;
 import org.pdtoolkit.pdapi.metrics.GcMetrics;
@@ -47,6 +48,7 @@ final class GcWiring implements Wiring {
     public List<HttpEndpoints> endpoints() {
         return List.of(
                 new GcEndpoints(placement.cluster(), safePoints),
+                new ComponentEndpoints(placement.store(), readPool.executor()),
                 new GcHoldEndpoints(
                         placement.cluster(), new GcHolds(safePoints, cluster.scheduling())));
     }

@@ -146,6 +146,28 @@ class RolesTest {
     }
 
     @Test
+    void aReaderSeesTidbServersAndChangefeedsButNoCredentials() {
+        String value =
+                "{\"ip\":\"h\",\"sink-uri\":\"mysql://u:hunter2@h\""
+                        + ",\"error\":{\"state\":\"hunter2\"},\"state\":\"stopped\"}";
+        ApiClient reader = cluster.withCertificate(follower, "reader");
+        String list = "GET /pd/api/v1/component-records?prefix=";
+        for (String prefix : List.of("/topology/tidb/", "/tidb/cdc/", "/tidb/br-stream/info/")) {
+            cluster.withCertificate(leader, "admin")
+                    .require(
+                            KV + "Put",
+                            "key: '" + prefix + "a/b/changefeed/info/c' value: '" + value + "'");
+            String shown =
+                    Await.value(
+                            "the record",
+                            () -> reader.call(list + prefix, "").text(),
+                            text -> text.contains("stopped"));
+            assertFalse(shown.contains("hunter2"), shown);
+        }
+        assertDenied("invalid prefix", reader.call(list + "/", ""));
+    }
+
+    @Test
     void administrativeCallsAreAuditedWhileRolesAreOff() {
         cluster.reload(leader, List.of());
         cluster.withCertificate(leader, "stranger").require(AUTH + "RoleAdd", "name: 'off'");

@@ -23,7 +23,7 @@ public final class GlobalOptions {
     static final String NO_HEADERS = "--no-headers";
 
     /** The flag that asks for table names in every output format. */
-    static final String NAMES = "--names";
+    public static final String NAMES = "--names";
 
     public static final String TIDB = "--tidb";
 

@@ -92,25 +92,33 @@ public final class Invocation {
     /** Returns the source of TiDB's tables, which is contacted on first use. */
     public Tidb tidb() {
         if (tidb == null) {
-            tidb = new Tidb(settings.connection(), settings.context().tidb());
+            tidb = new Tidb(settings.connection(), settings.context().tidb(), hasTimeout());
         }
         return tidb;
     }
 
     /** Returns whether to do without names after a second, instead of the request timeout. */
     public boolean isQuick() {
-        return !flag(GlobalOptions.NAMES) && option("--timeout") == null;
+        return !flag(GlobalOptions.NAMES) && !hasTimeout();
+    }
+
+    /** Returns whether the user has set the request timeout, also for a whole script. */
+    private boolean hasTimeout() {
+        return (option("--timeout") != null && !line.path().contains(GlobalOptions.RECOVERY))
+                || !settings.connection().timeout().equals(Settings.DEFAULT_TIMEOUT);
     }
 
     /** Returns the names for the output: none for scripts, unless they pass {@code --names}. */
     public TableNames names() {
         if (names == null) {
-            boolean asked = flag(GlobalOptions.NAMES);
-
-            names =
-                    (asked || isForPeople()) && !tidb().isOff()
-                            ? TableNames.of(tidb(), isQuick(), this::note)
-                            : TableNames.NONE;
+            if (!flag(GlobalOptions.NAMES) && !isForPeople()) {
+                names = TableNames.NONE;
+            } else {
+                names =
+                        tidb().isOff()
+                                ? TableNames.idsOnly(tidb())
+                                : TableNames.of(tidb(), isQuick(), this::note);
+            }
         }
         return names;
     }

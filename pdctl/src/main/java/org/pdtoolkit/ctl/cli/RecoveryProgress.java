@@ -9,6 +9,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.ctl.tidb.TableNames;
 
 /**
  * The stages of the latest unsafe recovery. The table counts each store's actions; the JSON lists
@@ -16,7 +17,7 @@ import org.pdtoolkit.ctl.text.Words;
  *
  * @param raw the response of {@link #PATH}
  */
-public record RecoveryProgress(String raw) implements TableView {
+public record RecoveryProgress(String raw, TableNames names) implements TableView {
     public static final String PATH = "/pd/api/v1/admin/unsafe/remove-failed-stores/show";
 
     public enum State {
@@ -24,6 +25,10 @@ public record RecoveryProgress(String raw) implements TableView {
         RUNNING,
         FINISHED,
         FAILED
+    }
+
+    public RecoveryProgress(String raw) {
+        this(raw, TableNames.NONE);
     }
 
     private List<?> stages() {
@@ -73,6 +78,8 @@ public record RecoveryProgress(String raw) implements TableView {
                         });
             }
             Json.list(stage, "details").forEach(detail -> details.add(String.valueOf(detail)));
+            details.replaceAll(
+                    one -> one.startsWith("affected table ids:") ? names.tableIds(one) : one);
             String time =
                     Json.text(stage, "time").replaceFirst(".* (\\d\\d:\\d\\d:\\d\\d).*", "$1");
             String info =

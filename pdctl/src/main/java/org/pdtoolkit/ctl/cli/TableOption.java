@@ -1,9 +1,12 @@
 package org.pdtoolkit.ctl.cli;
 
 import java.util.List;
+import java.util.Optional;
 import org.pdtoolkit.ctl.bundle.Bundle;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.tidb.KeyName;
 import org.pdtoolkit.ctl.tidb.Schema;
 import org.pdtoolkit.ctl.tidb.SqlName;
 import org.pdtoolkit.ctl.tidb.TableInfo;
@@ -22,11 +25,11 @@ public final class TableOption {
         return node.option(
                 FLAG,
                 "DB.TABLE",
-                "only this TiDB table; also an id such as t45",
+                "only this table, partition or index; also an id: t45",
                 CompletionSource.TABLES);
     }
 
-    /** Returns the table of the flag, or {@code null}. An id selects its keys without any TiDB. */
+    /** Returns the table of the flag, or {@code null}. An id also works without TiDB. */
     public static TableRanges read(Invocation call) {
         String text = call.option(FLAG);
         if (text == null) {
@@ -40,10 +43,87 @@ public final class TableOption {
                     "invalid --table '" + text + "': expected DB.TABLE, or an id such as t45",
                     LIST);
         }
-        return new TableRanges(
-                id == TableKeys.NO_TABLE
-                        ? find(call.tidb().schema(), name)
-                        : TableInfo.unnamed(id));
+        if (id == TableKeys.NO_TABLE) {
+            return byName(call, text);
+        }
+        // The data of a partitioned table is under other ids, which only TiDB knows.
+        TableInfo table = null;
+        try {
+            table = call.tidb().isOff() ? null : call.tidb().schema().byId(id);
+        } catch (CtlException e) {
+            Cancellation.check();
+            call.note(
+                    "if t"
+                            + id
+                            + " is partitioned, its partitions are not selected: "
+                            + e.getMessage());
+        }
+        return new TableRanges(table == null ? TableInfo.unnamed(id) : withKeys(table).only(id));
+    }
+
+    /**
+     * Returns the table, partition or index with a name. The notation that pdctl prints takes
+     * precedence.
+     */
+    public static TableRanges byName(Invocation call, String text) {
+        Schema schema = call.tidb().schema();
+        SqlName literal = SqlName.parse(text);
+        KeyName name = KeyName.parse(text);
+        TableInfo table = name == null || name.isWholeTable() ? null : schema.byName(name.table());
+        if (table != null) {
+            try {
+                return name.ranges(withKeys(table));
+            } catch (CtlException e) {
+                // A name such as 'shop.order items' may be typed without backticks.
+                if (listed(schema, literal).isEmpty()) {
+                    throw e;
+                }
+            }
+        }
+        try {
+            return new TableRanges(find(schema, literal));
+        } catch (CtlException e) {
+            if (e.exit() != ExitCode.CANNOT_CONNECT) {
+                throw e;
+            }
+            TableInfo known = listed(schema, literal).orElseThrow(() -> e);
+            // An id without a region of its own may be that of a view or a partitioned table.
+            if (call.tidb().regionsFrom(known.id()).stream()
+                    .noneMatch(region -> TableKeys.idOf(region.startKey()) == known.id())) {
+                throw e.withHint(
+                        "unless "
+                                + known.label()
+                                + " is partitioned, select it by its id, t"
+                                + known.id());
+            }
+            noteUndefined(call, known, e);
+            return new TableRanges(known);
+        }
+    }
+
+    /** Says that TiDB has failed to return a table's definition. */
+    public static void noteUndefined(Invocation call, TableInfo table, CtlException failure) {
+        call.note(
+                "the indexes and partitions of "
+                        + table.label()
+                        + " are unknown: "
+                        + failure.getMessage());
+    }
+
+    private static Optional<TableInfo> listed(Schema schema, SqlName name) {
+        return schema.tables(name.database()).stream()
+                .filter(table -> table.name().equalsIgnoreCase(name.table()))
+                .findFirst();
+    }
+
+    private static TableInfo withKeys(TableInfo table) {
+        if (table.view()) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    table.label() + " is a view or a sequence, which has no regions",
+                    LIST);
+        }
+        return table;
     }
 
     /** Throws if the command reads a redacted bundle, in which no key belongs to a table. */
@@ -58,19 +138,19 @@ public final class TableOption {
     }
 
     /** Returns a table that has keys, or throws with the closest name. */
-    public static TableInfo find(Schema schema, SqlName name) {
+    static TableInfo find(Schema schema, SqlName name) {
         TableInfo table = schema.byName(name);
-        if (table != null && table.view()) {
-            throw new CtlException(
-                    ExitCode.NOT_FOUND,
-                    table.label() + " is a view or a sequence, which has no regions",
-                    LIST);
-        }
-        if (table != null) {
-            return table;
+        if (table != null && table.isDefined()) {
+            return withKeys(table);
         }
         String database = database(schema, name.database());
         List<String> known = schema.tables(database).stream().map(TableInfo::name).toList();
+        if (known.stream().anyMatch(name.table()::equalsIgnoreCase)) {
+            throw new CtlException(
+                    ExitCode.CANNOT_CONNECT,
+                    "TiDB lists " + SqlName.quote(name.table()) + " but cannot read its definition",
+                    "check TiKV with 'pdctl doctor'");
+        }
         throw notFound(
                 "table " + SqlName.quote(database) + "." + SqlName.quote(name.table()),
                 ClosestMatch.to(name.table(), known));

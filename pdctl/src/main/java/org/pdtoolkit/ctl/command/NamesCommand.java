@@ -1,7 +1,12 @@
 package org.pdtoolkit.ctl.command;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.ConfigFile;
@@ -12,6 +17,8 @@ import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.tidb.Catalog;
+import org.pdtoolkit.ctl.tidb.KeyName;
 import org.pdtoolkit.ctl.tidb.Schema;
 import org.pdtoolkit.ctl.tidb.SqlName;
 import org.pdtoolkit.ctl.tidb.TableInfo;
@@ -68,32 +75,43 @@ public final class NamesCommand {
             case NOW -> List.of(Long.toString(client.now().getEpochSecond()));
             case MEMBERS -> Members.read(client).names();
             case DATABASES, TABLES ->
-                    sqlNames(new Tidb(client.connection(), context.tidb()).schema(), live);
+                    sqlNames(
+                            new Tidb(client.connection(), context.tidb(), true).schema(),
+                            live,
+                            client.connection().timeout());
             default -> ClusterNames.read(live.word(), client);
         };
     }
 
-    /** Returns names with backticks only where {@link SqlName#parse} needs them. */
-    private static List<String> sqlNames(Schema schema, CompletionSource live) {
+    /** Returns names with backticks only where they would otherwise select something else. */
+    private static List<String> sqlNames(Schema schema, CompletionSource live, Duration limit) {
+        if (live == CompletionSource.DATABASES) {
+            return schema.databases().stream().map(NamesCommand::database).toList();
+        }
+        List<TableInfo> tables = Catalog.read(schema, new TreeSet<>(), Set.of(), limit).tables();
+        Set<String> plain =
+                tables.stream()
+                        .map(table -> folded(table.database(), table.name()))
+                        .collect(Collectors.toSet());
         List<String> names = new ArrayList<>();
-        for (String database : schema.databases()) {
-            String typed =
-                    database.contains(".") || database.startsWith("`")
-                            ? SqlName.quote(database)
-                            : database;
-            if (live == CompletionSource.DATABASES) {
-                names.add(typed);
-                continue;
-            }
-            for (TableInfo table : schema.tables(database)) {
-                names.add(
-                        typed
-                                + "."
-                                + (table.name().startsWith("`")
-                                        ? SqlName.quote(table.name())
-                                        : table.name()));
-            }
+        for (TableInfo table : tables) {
+            String typed = database(table.database()) + "." + table.name();
+            KeyName other = KeyName.parse(typed);
+            boolean ambiguous =
+                    other != null
+                            && !other.isWholeTable()
+                            && plain.contains(
+                                    folded(other.table().database(), other.table().table()));
+            names.add(ambiguous || table.name().startsWith("`") ? table.label() : typed);
         }
         return names;
+    }
+
+    private static String folded(String database, String table) {
+        return (database + "." + table).toLowerCase(Locale.ROOT);
+    }
+
+    private static String database(String name) {
+        return name.contains(".") || name.startsWith("`") ? SqlName.quote(name) : name;
     }
 }

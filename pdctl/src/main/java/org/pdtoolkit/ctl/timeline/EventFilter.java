@@ -6,6 +6,7 @@ import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.tidb.TableRanges;
 import org.pdtoolkit.ctl.timeline.TimelineEvent.KeyRange;
+import org.pdtoolkit.schedule.region.KeySpan;
 
 /**
  * Selects events. An event must match every part, and an empty list matches all events. A summary
@@ -69,7 +70,8 @@ public record EventFilter(
         if (table == null) {
             return keys == null || event.ranges().stream().anyMatch(keys::overlaps);
         }
-        return event.ranges().stream().map(KeyRange::span).anyMatch(table::overlaps)
+        List<KeySpan> spans = event.ranges().stream().map(KeyRange::span).toList();
+        return (spans.stream().anyMatch(table::overlaps) && table.existedAt(event.time(), spans))
                 || table.isMentionedIn(event.text());
     }
 

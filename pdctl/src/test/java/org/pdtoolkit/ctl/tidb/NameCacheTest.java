@@ -37,7 +37,7 @@ class NameCacheTest {
             List<String> notes = new ArrayList<>();
             NameCache cache =
                     new NameCache(
-                            new Tidb(pd, server.url()),
+                            new Tidb(pd, server.url(), true),
                             false,
                             Runnable::run,
                             notes::add,

@@ -1,6 +1,7 @@
 package org.pdtoolkit.placement.keys;
 
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
@@ -129,6 +130,20 @@ public final class KeyPath {
      * reads them.
      */
     public static final Bytes MIN_START_TS = Bytes.utf8("/tidb/server/minstartts/");
+
+    /** Matches the start of TiCDC's keys that do not describe a changefeed. */
+    public static final Pattern TICDC_INTERNAL =
+            Pattern.compile("/tidb/cdc/(?![^/]+/[^/]+/changefeed/(info|status)/[^/]+$)");
+
+    /**
+     * Matches the key prefixes under which TiDB, TiCDC and BR describe themselves. PD only reads
+     * them.
+     */
+    public static final Pattern COMPONENT_PREFIXES =
+            Pattern.compile(
+                    "/tidb/cdc/|/topology/tidb/|/tidb/br-stream/info/"
+                            + "|(/keyspaces/tidb/\\d{1,10})?/tidb/server/(info|minstartts)/"
+                            + "[\\w-]{0,64}");
 
     // Resource groups. TiDB watches the keys of the group settings and of the controller
     // configuration.

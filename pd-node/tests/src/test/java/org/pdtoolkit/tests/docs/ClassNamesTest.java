@@ -33,6 +33,7 @@ class ClassNamesTest {
             Set.of(
                     "Authorization",
                     "PdCertificateExpiresSoon",
+                    "PdChangefeedBehind",
                     "PdGcBehind",
                     "PdNoLeader",
                     "Remote");

@@ -32,6 +32,11 @@ public final class KeyLabel {
         if (name != null) {
             return name;
         }
+        // Commands take TiDB's keys in their encoded form, so the decoded hex would select another
+        // key.
+        if (key.length > Long.BYTES && (key[0] == 'm' || key[0] == 't') && !isText(key)) {
+            return HexFormat.of().withUpperCase().formatHex(stored);
+        }
         return isText(key)
                 ? new String(key, StandardCharsets.US_ASCII)
                 : HexFormat.of().withUpperCase().formatHex(key);
@@ -43,7 +48,7 @@ public final class KeyLabel {
     }
 
     /** Decodes a key, also if it was cut after several whole groups. Returns null otherwise. */
-    private static byte[] decode(byte[] stored) {
+    public static byte[] decode(byte[] stored) {
         byte[] inner = Memcomparable.decode(stored);
         if (inner != null || stored.length < 2 * END.length || stored.length % END.length != 0) {
             return inner;

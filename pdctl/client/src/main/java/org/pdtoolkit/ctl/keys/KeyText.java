@@ -26,6 +26,11 @@ public final class KeyText {
 
     private KeyText() {}
 
+    /** Returns whether a text is a table's key in this notation, such as {@code t45_r7}. */
+    public static boolean isTableKey(String text) {
+        return table(text) != null;
+    }
+
     /**
      * Formats an encoded region key in table notation, such as {@code t45_r7}, or else with
      * backslash escapes.

@@ -14,18 +14,18 @@ import org.pdtoolkit.ctl.client.CtlException;
  * 1.5}, {@code 7ns} (duration), {@code NULL} and {@code MAX}. After an unknown type byte, the rest
  * of the key is written as {@code #} followed by hex digits.
  */
-final class KeyValues {
+public final class KeyValues {
     private static final int NULL = 0;
-    private static final int BYTES = 1;
-    private static final int INT = 3;
-    private static final int UINT = 4;
-    private static final int FLOAT = 5;
-    private static final int DURATION = 7;
+    public static final int BYTES = 1;
+    public static final int INT = 3;
+    public static final int UINT = 4;
+    public static final int FLOAT = 5;
+    public static final int DURATION = 7;
     private static final int MAX = 250;
 
     private KeyValues() {}
 
-    static String of(ByteBuffer bytes) {
+    public static String of(ByteBuffer bytes) {
         List<String> values = new ArrayList<>();
         while (bytes.hasRemaining()) {
             int start = bytes.position();
@@ -75,15 +75,22 @@ final class KeyValues {
         return Double.isFinite(value) ? Double.toString(value) : null;
     }
 
-    static byte[] parse(String text) {
+    public static byte[] parse(String text) {
         ByteArrayOutputStream key = new ByteArrayOutputStream();
+        split(text).forEach(value -> write(key, value));
+        return key.toByteArray();
+    }
+
+    /** Splits a list of values at the commas outside quotes. */
+    public static List<String> split(String text) {
+        List<String> values = new ArrayList<>();
         int from = 0;
         while (from < text.length()) {
             int end = end(text, from);
-            write(key, text.substring(from, end).strip());
+            values.add(text.substring(from, end).strip());
             from = end + 1;
         }
-        return key.toByteArray();
+        return values;
     }
 
     /** Returns the index of the comma that ends a value, ignoring commas in quotes. */

@@ -12,7 +12,7 @@ public final class Memcomparable {
 
     private Memcomparable() {}
 
-    static byte[] encode(byte[] key) {
+    public static byte[] encode(byte[] key) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         for (int from = 0; from <= key.length; from += GROUP) {
             int count = Math.min(GROUP, key.length - from);

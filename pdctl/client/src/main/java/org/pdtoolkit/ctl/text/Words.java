@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.text;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
 import org.pdtoolkit.units.GoDuration;
@@ -24,6 +25,12 @@ public final class Words {
     /** Like {@link #stores}, but lists every id. */
     public static String allStores(Collection<String> ids) {
         return (ids.size() == 1 ? "store " : "stores ") + String.join(", ", ids);
+    }
+
+    /** Lists the first items, and counts the others. */
+    public static String first(List<String> items, int limit) {
+        return String.join(", ", items.subList(0, Math.min(limit, items.size())))
+                + (items.size() > limit ? " and " + (items.size() - limit) + " more" : "");
     }
 
     /** Lists the first ten ids, and counts the others. */

@@ -1,15 +1,18 @@
 package org.pdtoolkit.ctl.tidb;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -20,8 +23,9 @@ import org.pdtoolkit.schedule.region.Region;
 
 /**
  * Looks up tables and regions by id when they are first shown. A lookup never fails: after an
- * error, or once a quick cache has used its time, it returns what is cached. Entries, errors and
- * the time used expire, because {@code top} and {@code events --follow} run for hours.
+ * error, or once a quick cache has used its time, it returns what is cached or what TiDB can still
+ * list. Entries, errors and the time used expire, because {@code top} and {@code events --follow}
+ * run for hours.
  *
  * <p>Thread-safe.
  */
@@ -29,7 +33,7 @@ final class NameCache {
     /** How long a command waits for TiDB unless the user has asked for names. */
     static final Duration QUICK_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final long QUICK_TOTAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long QUICK_TOTAL_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long EXPIRY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int QUEUED_MAX = 256;
     private static final int ENTRIES_MAX = 1_000_000;
@@ -44,8 +48,10 @@ final class NameCache {
     private final Executor loader;
     private final Consumer<String> notes;
     private final LongSupplier clock;
+    private volatile Map<Long, TableInfo> listed = Map.of();
     private long periodStart;
     private long usedNanos;
+    private long regionNanos;
     private boolean suspended;
     private boolean noted;
 
@@ -88,41 +94,68 @@ final class NameCache {
 
     /** Returns the table that has this id or a partition with it, or {@code null}. */
     TableInfo table(long id) {
-        return lookup(
-                tables,
-                id,
-                schema -> {
-                    TableInfo table = schema.byId(id);
-                    if (table != null) {
-                        table.ids()
-                                .forEach(
-                                        each ->
-                                                tables.put(
-                                                        each,
-                                                        new Entry<>(table, clock.getAsLong())));
-                    }
-                    return table;
-                });
+        TableInfo defined = lookup(tables, id, () -> attempt(schema -> loadTable(schema, id)));
+        TableInfo known = tables.containsKey(id) ? defined : listed.get(id);
+        return known == null || known.name().isEmpty() ? null : known;
     }
 
-    /** Returns the keys of a region, or {@code null}. Without a TiDB, PD is not asked. */
+    /** Returns all tables. After a failure, later calls do not wait for TiDB again. */
+    synchronized Catalog catalog(SortedSet<Long> startIds) {
+        Schema schema = suspended ? null : tidb.schemaIfAny(false, this::suspend);
+        if (schema == null) {
+            return Catalog.of(listed.values(), startIds, "TiDB cannot be read");
+        }
+        Catalog catalog = Catalog.read(schema, startIds, Set.of(), tidb.timeLimit());
+        if (!catalog.isComplete()) {
+            listed =
+                    catalog.tables().stream()
+                            .collect(
+                                    Collectors.toMap(
+                                            TableInfo::id, table -> table, (first, same) -> first));
+            suspend(catalog.note());
+        }
+        return catalog;
+    }
+
+    private void loadTable(Schema schema, long id) {
+        Entry<TableInfo> entry = new Entry<>(schema.byId(id), clock.getAsLong());
+        (entry.value() == null ? List.of(id) : entry.value().ids())
+                .forEach(each -> tables.put(each, entry));
+    }
+
+    /** Returns the keys of a region, or {@code null}. They come from PD, so they need no TiDB. */
     KeySpan region(long id) {
-        return lookup(
-                regions,
-                id,
-                schema -> {
-                    Region region =
-                            Cancellation.orElse(
-                                    () ->
-                                            RegionScan.byId(
-                                                    new PdClient(tidb.connection()),
-                                                    Long.toUnsignedString(id)),
-                                    null);
-                    return region == null ? null : region.span();
-                });
+        return lookup(regions, id, () -> loadRegion(id));
     }
 
-    private <T> T lookup(Map<Long, Entry<T>> cache, long id, Function<Schema, T> request) {
+    private synchronized void loadRegion(long id) {
+        long start = startRequest();
+        if (quick && regionNanos > QUICK_TOTAL_NANOS) {
+            return;
+        }
+        Region region =
+                Cancellation.orElse(
+                        () ->
+                                RegionScan.byId(
+                                        new PdClient(tidb.connection()), Long.toUnsignedString(id)),
+                        null);
+        regions.put(id, new Entry<>(region == null ? null : region.span(), clock.getAsLong()));
+        regionNanos += clock.getAsLong() - start;
+    }
+
+    /** Returns the time, and resets the failure and the time used once they have expired. */
+    private long startRequest() {
+        long now = clock.getAsLong();
+        if (now - periodStart > EXPIRY_NANOS) {
+            periodStart = now;
+            usedNanos = 0;
+            regionNanos = 0;
+            suspended = false;
+        }
+        return now;
+    }
+
+    private <T> T lookup(Map<Long, Entry<T>> cache, long id, Runnable load) {
         if (!isFresh(cache.get(id))) {
             loader.execute(
                     () -> {
@@ -130,13 +163,7 @@ final class NameCache {
                             cache.clear();
                         }
                         if (!isFresh(cache.get(id))) {
-                            attempt(
-                                    schema ->
-                                            cache.put(
-                                                    id,
-                                                    new Entry<>(
-                                                            request.apply(schema),
-                                                            clock.getAsLong())));
+                            load.run();
                         }
                     });
         }
@@ -148,28 +175,31 @@ final class NameCache {
         return entry != null && clock.getAsLong() - entry.nanos() < EXPIRY_NANOS;
     }
 
-    /** Runs a request unless lookups are suspended, and returns whether it has succeeded. */
-    synchronized boolean attempt(Consumer<Schema> request) {
-        long start = clock.getAsLong();
-        if (start - periodStart > EXPIRY_NANOS) {
-            periodStart = start;
-            usedNanos = 0;
-            suspended = false;
-        }
-        if (quick && usedNanos > QUICK_TOTAL_NANOS) {
-            suspend(
-                    "some tables are shown by id, because their lookup is slow;"
-                            + " --names waits for all");
-        }
+    /** Runs a request unless lookups are suspended. */
+    private synchronized void attempt(Consumer<Schema> request) {
+        long start = startRequest();
         if (suspended) {
-            return false;
+            return;
         }
+        Schema schema = null;
         try {
-            request.accept(quick ? tidb.schema(QUICK_TIMEOUT) : tidb.schema());
-            return true;
+            schema = quick ? tidb.schema(QUICK_TIMEOUT) : tidb.schema();
+            if (quick && usedNanos > QUICK_TOTAL_NANOS) {
+                listed = Catalog.listed(schema, QUICK_TIMEOUT);
+                suspend(Catalog.partialNote("TiDB is slow; --names waits for all"));
+            } else {
+                request.accept(schema);
+            }
         } catch (CtlException e) {
             Cancellation.check();
             tidb.forget();
+            if (schema != null) {
+                listed = Catalog.listed(schema, quick ? QUICK_TIMEOUT : tidb.timeLimit());
+            }
+            if (!listed.isEmpty()) {
+                suspend(Catalog.partialNote(e.getMessage()));
+                return;
+            }
             boolean none = e.exit() == ExitCode.NOT_FOUND;
             String brief =
                     none
@@ -179,7 +209,6 @@ final class NameCache {
                     quick && !tidb.connection().isOffline()
                             ? "no table names: " + brief
                             : tidb.noteFor(e));
-            return false;
         } finally {
             usedNanos += clock.getAsLong() - start;
         }

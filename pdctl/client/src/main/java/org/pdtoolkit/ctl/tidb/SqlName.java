@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
  * @param table empty for a database
  */
 public record SqlName(String database, String table) {
-    private static final String QUOTED = "`(?:[^`]|``)++`";
+    static final String QUOTED = "`(?:[^`]|``)++`";
     private static final Pattern NAME =
             Pattern.compile("(" + QUOTED + "|[^.]*+)(?:\\.(.*+))?", Pattern.DOTALL);
-    private static final Pattern ID = Pattern.compile("t?(\\d{1,18})");
+    private static final Pattern ID = Pattern.compile("t?(\\d{1,18})(?: \\(dropped\\))?");
 
     public static SqlName parse(String text) {
         Matcher parts = NAME.matcher(text);
@@ -30,7 +30,7 @@ public record SqlName(String database, String table) {
         return id.matches() ? Long.parseLong(id.group(1)) : TableKeys.NO_TABLE;
     }
 
-    private static String unquote(String part) {
+    static String unquote(String part) {
         return part.matches(QUOTED)
                 ? part.substring(1, part.length() - 1).replace("``", "`")
                 : part;

@@ -54,7 +54,7 @@ final class StatusPort implements Schema {
                                     .build())
                     .build();
 
-    /** The fields to keep. Most of a response describes columns. */
+    /** The fields to keep. */
     private static final Set<String> FIELDS =
             Set.of(
                     "id",
@@ -79,6 +79,19 @@ final class StatusPort implements Schema {
                     "tiflash_replica",
                     "Count",
                     "Available",
+                    "update_timestamp",
+                    "pk_is_handle",
+                    "cols",
+                    "idx_cols",
+                    "offset",
+                    "length",
+                    "type",
+                    "Tp",
+                    "Flag",
+                    "Flen",
+                    "Decimal",
+                    "Collate",
+                    "Elems",
                     "version");
 
     private final Endpoint server;

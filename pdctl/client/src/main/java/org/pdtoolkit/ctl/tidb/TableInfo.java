@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
@@ -17,6 +18,8 @@ import org.pdtoolkit.ctl.client.JsonNumbers;
  * @param indexes the indexes with keys of their own, so not a clustered primary key
  * @param policy the name of the placement policy; empty for none
  * @param view whether this is a view or a sequence, which has no keys
+ * @param changedMillis the time of the last DDL statement on the table; 0 if unknown
+ * @param layout {@code null} if TiDB has only listed the table
  */
 public record TableInfo(
         long id,
@@ -27,18 +30,31 @@ public record TableInfo(
         String policy,
         long tiflashReplicas,
         boolean tiflashAvailable,
-        boolean view) {
+        boolean view,
+        long changedMillis,
+        KeyLayout layout) {
+    private static final int TSO_LOGICAL_BITS = 18;
     private static final int NAME_CHARS_MAX = 256;
 
     /** An index. The keys of a global one have the id of the table, not those of its partitions. */
-    public record Index(long id, String name, boolean global) {}
+    public record Index(long id, String name, boolean global) {
+        private static final Pattern RESERVED = Pattern.compile("(?i)rows?|index(es)?|\\d+");
+
+        /**
+         * Returns the name, in backticks if it could be mistaken for another part of a key's name.
+         */
+        public String label() {
+            return RESERVED.matcher(name).matches() ? "`" + name + "`" : SqlName.quote(name);
+        }
+    }
 
     /** A partition, which has a table id of its own. */
     public record Partition(long id, String name, String policy) {}
 
     /** Returns a table whose indexes and partitions are not known. */
     static TableInfo named(long id, String database, String name) {
-        return new TableInfo(id, database, name, List.of(), List.of(), "", 0, false, false);
+        return new TableInfo(
+                id, database, name, List.of(), List.of(), "", 0, false, false, 0, null);
     }
 
     /** Returns a table that TiDB cannot name. */
@@ -77,18 +93,26 @@ public record TableInfo(
                 policy(json),
                 JsonNumbers.unsigned(tiflash, "Count"),
                 is(tiflash, "Available"),
-                Json.field(json, "view") != null || Json.field(json, "sequence") != null);
+                Json.field(json, "view") != null || Json.field(json, "sequence") != null,
+                JsonNumbers.unsigned(json, "update_timestamp") >>> TSO_LOGICAL_BITS,
+                is(json, "listed_only") ? null : KeyLayout.parse(json));
     }
 
     /** Returns the JSON that {@link #parse} reads. */
     Map<String, Object> json() {
         Map<String, Object> json = json(id, "name", name, policy);
-        List<Object> indexList = new ArrayList<>();
+        List<Map<String, Object>> indexList = new ArrayList<>();
         for (Index index : indexes) {
             Map<String, Object> one = json(index.id(), "idx_name", index.name(), "");
             one.put("is_global", index.global());
             indexList.add(one);
         }
+        if (isDefined()) {
+            layout.addTo(json, indexList);
+        } else {
+            json.put("listed_only", true);
+        }
+        json.put("update_timestamp", changedMillis << TSO_LOGICAL_BITS);
         json.put("index_info", indexList);
         json.put(
                 "partition",
@@ -123,7 +147,7 @@ public record TableInfo(
         return name(Json.field(json, "policy_ref_info"), "name");
     }
 
-    private static boolean is(Object json, String field) {
+    static boolean is(Object json, String field) {
         return Boolean.TRUE.equals(Json.field(json, field));
     }
 
@@ -137,7 +161,41 @@ public record TableInfo(
                 policy,
                 tiflashReplicas,
                 tiflashAvailable,
-                view);
+                view,
+                changedMillis,
+                layout);
+    }
+
+    /** Returns whether the indexes and partitions are known. */
+    public boolean isDefined() {
+        return layout != null;
+    }
+
+    /**
+     * Returns the table reduced to the partition with this id, or the whole table for its own id.
+     */
+    public TableInfo only(long physicalId) {
+        return physicalId == id
+                ? this
+                : new TableInfo(
+                        id,
+                        database,
+                        name,
+                        indexes.stream().filter(index -> !index.global()).toList(),
+                        partitions.stream().filter(one -> one.id() == physicalId).toList(),
+                        policy,
+                        tiflashReplicas,
+                        tiflashAvailable,
+                        view,
+                        changedMillis,
+                        layout);
+    }
+
+    /** Returns the ids under which an index has keys, or for {@code null} the rows. */
+    public List<Long> idsOf(Index index) {
+        return partitions.isEmpty() || (index != null && index.global())
+                ? List.of(id)
+                : partitions.stream().map(Partition::id).toList();
     }
 
     /** Returns {@code shop.orders}, or {@code t45} if only the id is known. */

@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.tidb;
 
 import java.nio.ByteBuffer;
+import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.EncodedKey;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -38,6 +39,15 @@ public final class TableKeys {
         return Math.max(NO_TABLE, id ^ Long.MIN_VALUE);
     }
 
+    /** Returns whether a span starts or ends at a key of a table or of TiDB's metadata. */
+    public static boolean hasTidbBoundary(KeySpan span) {
+        return Stream.of(span.start(), span.end())
+                .anyMatch(
+                        key ->
+                                (idOf(key) != NO_TABLE && key.at(1) == (byte) 0x80)
+                                        || MetaKeys.label(key) != null);
+    }
+
     /** Returns all keys of a table or partition. */
     public static KeySpan table(long id) {
         return withPrefix(prefix(id));
@@ -52,7 +62,8 @@ public final class TableKeys {
                 prefix(id).concat(Bytes.utf8("_i")).concat(Bytes.ofLong(index ^ Long.MIN_VALUE)));
     }
 
-    private static Bytes prefix(long id) {
+    /** Returns the start of a table's keys, not yet encoded. */
+    static Bytes prefix(long id) {
         return Bytes.wrap(
                 ByteBuffer.allocate(1 + Long.BYTES)
                         .put((byte) 't')
@@ -60,7 +71,7 @@ public final class TableKeys {
                         .array());
     }
 
-    private static KeySpan withPrefix(Bytes raw) {
+    static KeySpan withPrefix(Bytes raw) {
         return new KeySpan(EncodedKey.encode(raw), EncodedKey.encode(raw.prefixEnd()));
     }
 }

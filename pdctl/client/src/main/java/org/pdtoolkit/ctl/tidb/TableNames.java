@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -16,7 +17,6 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.KeyLabel;
-import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.RegionRun;
 
@@ -30,13 +30,7 @@ public final class TableNames {
     /** Shows ids, and contacts nothing. */
     public static final TableNames NONE = new TableNames(null, null);
 
-    private static final int TABLES_LISTED_MAX = 50;
-
-    /** The bits of an index id. The others mark the temporary index of an ADD INDEX job. */
-    private static final long INDEX_ID_BITS = 0xffff_ffff_ffffL;
-
-    private static final Pattern KEY =
-            Pattern.compile("t\\d+(?:_([ri])(-?\\d{1,19})?(\\(.*\\))?)?", Pattern.DOTALL);
+    private static final Pattern ID = Pattern.compile("\\b\\d{1,18}\\b");
     private static final Pattern TABLE = Pattern.compile("\\btable (\\d{1,18})\\b");
     private static final Pattern REGION =
             Pattern.compile("\\b(?:region|regions?, such as) (\\d{1,18})\\b");
@@ -60,6 +54,11 @@ public final class TableNames {
     public static TableNames of(Tidb tidb, boolean quick, Consumer<String> notes) {
         return new TableNames(
                 tidb, new NameCache(tidb, quick, Runnable::run, notes, System::nanoTime));
+    }
+
+    /** Like {@link #NONE}, but {@link #tablesIn} lists ids. */
+    public static TableNames idsOnly(Tidb off) {
+        return new TableNames(off, null);
     }
 
     /** Returns names for a screen that is redrawn: a name appears once its lookup has finished. */
@@ -86,7 +85,7 @@ public final class TableNames {
         if (!isOn() || label.equals(hex) && !hex.matches("(?:\\p{XDigit}{2})*+")) {
             return label;
         }
-        return Objects.requireNonNullElse(named(bytes(hex), label), label);
+        return Objects.requireNonNullElse(named(bytes(hex)), label);
     }
 
     /** Like {@link #key}, but also names the start of the key space. */
@@ -96,43 +95,16 @@ public final class TableNames {
 
     /** Returns the label of a key if it has a name, and otherwise an empty string. */
     public String nameOf(Bytes key) {
-        return isOn() ? Objects.requireNonNullElse(named(key, KeyLabel.of(key.toHex())), "") : "";
+        return isOn() ? Objects.requireNonNullElse(named(key), "") : "";
     }
 
-    private String named(Bytes key, String label) {
+    private String named(Bytes key) {
         long id = TableKeys.idOf(key);
         if (id == TableKeys.NO_TABLE) {
             return MetaKeys.label(key);
         }
         TableInfo table = cache.table(id);
-        Matcher parts = KEY.matcher(label);
-        if (table == null || !parts.matches()) {
-            return table == null ? null : table.label(id) + " " + label;
-        }
-        String values = Objects.requireNonNullElse(parts.group(3), "");
-        String number = parts.group(2);
-        if (parts.group(1) == null) {
-            return table.label(id);
-        }
-        if (parts.group(1).equals("r")) {
-            return table.label(id)
-                    + (number == null && values.isEmpty()
-                            ? " rows"
-                            : " row " + Objects.requireNonNullElse(number, values));
-        }
-        return table.label(id)
-                + " "
-                + (number == null ? "indexes" : index(table, Long.parseLong(number)))
-                + values;
-    }
-
-    private static String index(TableInfo table, long id) {
-        for (TableInfo.Index index : table.indexes()) {
-            if (index.id() == (id & INDEX_ID_BITS)) {
-                return SqlName.quote(index.name()) + (index.id() == id ? "" : " (being built)");
-            }
-        }
-        return "index " + id;
+        return table == null ? null : KeyName.of(table, key);
     }
 
     /** Returns the name of the table or partition of a key, or an empty string. */
@@ -162,6 +134,17 @@ public final class TableNames {
                     long id = Long.parseLong(found.group(1));
                     TableInfo table = cache.table(id);
                     return table == null ? "" : "table " + table.label(id);
+                });
+    }
+
+    /** Adds names to the list of table ids with which an unsafe recovery ends. */
+    public String tableIds(String text) {
+        return replace(
+                text,
+                ID,
+                found -> {
+                    String table = tableOf(TableKeys.table(Long.parseLong(found.group())).start());
+                    return table.isEmpty() ? "" : found.group() + " (" + table + ")";
                 });
     }
 
@@ -220,50 +203,22 @@ public final class TableNames {
     /**
      * Lists the tables that have keys in some regions, those with most regions first.
      *
-     * @param regions called only if TiDB responds
+     * @param regions not called for {@link #NONE}
      * @return text such as {@code shop.orders (3 regions), shop.items (1 region)}; empty for none
      */
     public String tablesIn(Supplier<List<RegionRun>> regions) {
-        if (!isOn() || !cache.attempt(schema -> {})) {
+        List<RegionRun> runs = new ArrayList<>(tidb == null ? List.of() : regions.get());
+        if (runs.isEmpty()) {
             return "";
         }
-        List<RegionRun> runs = new ArrayList<>(regions.get());
         runs.sort(Comparator.comparing(run -> run.span().start()));
-        Map<TableInfo, Usage> usages = new LinkedHashMap<>();
-        List<Usage.Part> parts = new ArrayList<>();
-        if (runs.isEmpty()
-                || !cache.attempt(
-                        quick ->
-                                Catalog.read(tidb.schema(), Catalog.startIds(runs))
-                                        .forEach(
-                                                table ->
-                                                        usages.put(
-                                                                table,
-                                                                new Usage().own(table, parts))))) {
-            return "";
-        }
-        Usage.assign(runs, parts);
-        List<String> listed = new ArrayList<>();
-        usages.entrySet().stream()
-                .filter(one -> one.getValue().regions() > 0)
-                .sorted(
-                        Comparator.comparing(
-                                        (Map.Entry<TableInfo, Usage> one) ->
-                                                one.getKey().isSystem())
-                                .thenComparingLong(one -> -one.getValue().regions()))
-                .forEach(
-                        one ->
-                                listed.add(
-                                        one.getKey().label()
-                                                + " ("
-                                                + Words.count(one.getValue().regions(), "region")
-                                                + ")"));
-        if (runs.get(0).span().overlaps(TableKeys.META)) {
-            listed.add(0, "TiDB's metadata, which every table needs");
-        }
-        int more = listed.size() - TABLES_LISTED_MAX;
-        return more > 0
-                ? String.join(", ", listed.subList(0, TABLES_LISTED_MAX)) + " and " + more + " more"
-                : String.join(", ", listed);
+        SortedSet<Long> ids = Catalog.startIds(runs);
+        Catalog catalog = isOn() ? cache.catalog(ids) : Catalog.of(List.of(), ids, "names are off");
+        boolean hasTables =
+                catalog.isComplete()
+                        || catalog.hasNames()
+                        || runs.stream().map(RegionRun::span).anyMatch(TableKeys::hasTidbBoundary)
+                        || tidb.isExpected();
+        return hasTables ? AffectedTables.text(runs, catalog) : "";
     }
 }

@@ -1,11 +1,13 @@
 package org.pdtoolkit.ctl.tidb;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
@@ -28,10 +30,36 @@ public final class TableRanges {
 
     private final TableInfo table;
     private final TreeSet<Long> ids;
+    private final LongFunction<KeySpan> keys;
 
     public TableRanges(TableInfo table) {
+        this(table, table.physicalIds(), TableKeys::table);
+    }
+
+    /** Selects a part, such as an index, of the keys under each id. */
+    TableRanges(TableInfo table, List<Long> ids, LongFunction<KeySpan> keys) {
         this.table = table;
-        ids = new TreeSet<>(table.physicalIds());
+        this.ids = new TreeSet<>(ids);
+        this.keys = keys;
+    }
+
+    /** Returns whether only the rows or one index are selected. */
+    public boolean isRowsOrIndex() {
+        return !keys.apply(ids.first()).equals(TableKeys.table(ids.first()));
+    }
+
+    /**
+     * Returns whether the table is known to have existed when regions had these ranges. TiDB keeps
+     * only the time of the last DDL statement. Ids ascend, so before that time a boundary at the
+     * table's id or a later one is the evidence.
+     */
+    public boolean existedAt(Instant time, List<KeySpan> regions) {
+        return time.toEpochMilli() >= table.changedMillis()
+                || ids.first() > TableKeys.ALLOCATED_ID_MAX
+                || regions.stream()
+                        .flatMap(span -> Stream.of(span.start(), span.end()))
+                        .map(TableKeys::idOf)
+                        .anyMatch(id -> id >= ids.first() && id <= TableKeys.ALLOCATED_ID_MAX);
     }
 
     public TableInfo table() {
@@ -43,13 +71,16 @@ public final class TableRanges {
         return between(ids.first(), ids.last());
     }
 
-    private static KeySpan between(long first, long last) {
-        return new KeySpan(TableKeys.table(first).start(), TableKeys.table(last).end());
+    private KeySpan between(long first, long last) {
+        return new KeySpan(keys.apply(first).start(), keys.apply(last).end());
     }
 
     public boolean overlaps(KeySpan span) {
         Long next = ids.ceiling(firstId(span.start()));
-        return next != null && TableKeys.table(next).overlaps(span);
+        if (next != null && keys.apply(next).end().compareTo(span.start()) <= 0) {
+            next = ids.higher(next);
+        }
+        return next != null && keys.apply(next).overlaps(span);
     }
 
     /** Returns the keys of the first table or partition in a span that {@link #overlaps}. */

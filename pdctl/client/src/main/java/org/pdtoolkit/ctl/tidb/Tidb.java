@@ -17,6 +17,10 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.keys.Keys;
+import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.schedule.region.Region;
 
 /**
  * Finds the {@link Schema} of a cluster, on first use: the bundle's, that of the given address, or
@@ -35,7 +39,11 @@ public final class Tidb {
 
     private static final String BY_ID = "name the table by its id, such as t45";
 
+    /** How long pdctl waits for a response from TiDB, unless the user has set a timeout. */
+    private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(4);
+
     private final Connection connection;
+    private final boolean patient;
     private final String setting;
     private volatile Function<Duration, Schema> found;
 
@@ -43,8 +51,10 @@ public final class Tidb {
      * Creates the finder.
      *
      * @param setting a status address, {@link #OFF}, or empty to look in etcd
+     * @param patient whether to use the connection's timeout instead of a few seconds
      */
-    public Tidb(Connection connection, String setting) {
+    public Tidb(Connection connection, String setting, boolean patient) {
+        this.patient = patient;
         this.connection = connection;
         this.setting = setting;
     }
@@ -71,9 +81,18 @@ public final class Tidb {
         return connection;
     }
 
-    /** Like {@link #schema(Duration)}, with the connection's timeout. */
+    private Duration timeout() {
+        return patient ? connection.timeout() : TIMEOUT_DEFAULT;
+    }
+
+    /** Returns the time for a series of requests on which a user is waiting. */
+    public Duration timeLimit() {
+        return patient ? Catalog.UNLIMITED : TIMEOUT_DEFAULT;
+    }
+
+    /** Like {@link #schema(Duration)}, with the usual timeout. */
     public Schema schema() {
-        return schema(connection.timeout());
+        return schema(timeout());
     }
 
     /**
@@ -101,13 +120,36 @@ public final class Tidb {
             return null;
         }
         try {
-            schema(quick ? NameCache.QUICK_TIMEOUT : connection.timeout());
+            schema(quick ? NameCache.QUICK_TIMEOUT : timeout());
             return schema();
         } catch (CtlException e) {
             Cancellation.check();
             notes.accept(noteFor(e));
             return null;
         }
+    }
+
+    /**
+     * Returns whether the settings or PD's regions show that the cluster has tables. TiDB is not
+     * asked.
+     */
+    public boolean isExpected() {
+        return (!isOff() && !setting.isEmpty())
+                || Cancellation.orElse(
+                        () ->
+                                regionsFrom(0).stream()
+                                        .map(Region::span)
+                                        .anyMatch(TableKeys::hasTidbBoundary),
+                        false);
+    }
+
+    /** Returns the region in which a table id begins, and the next region. */
+    public List<Region> regionsFrom(long id) {
+        String path =
+                "/pd/api/v1/regions/key?key="
+                        + Keys.urlEncode(TableKeys.table(id).start().toArray())
+                        + "&limit=2";
+        return RegionScan.list(new PdClient(connection).get("get the regions", path).body());
     }
 
     String noteFor(CtlException failure) {

@@ -80,7 +80,9 @@ class TableRangesTest {
                 "",
                 0,
                 false,
-                false);
+                false,
+                0,
+                KeyLayout.UNKNOWN);
     }
 
     private static List<RegionRun> runs(Random random) {

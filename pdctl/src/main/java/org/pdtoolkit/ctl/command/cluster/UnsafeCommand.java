@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.cluster;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.units.GoDuration;
 
 /**
  * {@code unsafe}: recovers regions that lost their quorum, and deletes invalid records. Both can
@@ -51,8 +53,8 @@ public final class UnsafeCommand {
                         .about(
                                 "Use it when a region has lost most of its replicas."
                                         + " Data that only the failed stores had is lost.",
-                                "As in pd-ctl, --timeout is in whole seconds here and"
-                                        + " limits the whole recovery.",
+                                "As in pd-ctl, --timeout limits the whole recovery"
+                                        + " here. It takes seconds, or a duration such as 10m.",
                                 "If the PD leader changes, the recovery stops; run the"
                                         + " command again.")
                         .example(EXAMPLE, "pdctl unsafe remove-failed-stores show")
@@ -136,21 +138,34 @@ public final class UnsafeCommand {
         if (text == null) {
             return;
         }
-        if (!text.matches("[1-9]\\d{0,8}")) {
+        String seconds = inSeconds(text);
+        if (!seconds.matches("[1-9]\\d{0,8}")) {
             throw CtlException.usage(
                     "'"
                             + text
                             + "' is not a valid timeout; --"
                             + name
-                            + " takes a positive number of whole seconds",
+                            + " takes a positive number of whole seconds, or a"
+                            + " duration such as 10m",
                     "for example: " + EXAMPLE + " --" + name + " 300");
         }
-        body.put(name, new Json.Num(text));
+        body.put(name, new Json.Num(seconds));
+    }
+
+    /** Converts a duration such as {@code 10m} to seconds, and returns any other text unchanged. */
+    private static String inSeconds(String text) {
+        try {
+            return BigDecimal.valueOf(GoDuration.parseNanos(text), 9)
+                    .stripTrailingZeros()
+                    .toPlainString();
+        } catch (IllegalArgumentException notADuration) {
+            return text;
+        }
     }
 
     private static void show(Invocation call) {
         String body = call.client().get("get the recovery progress", RecoveryProgress.PATH).body();
-        call.show(new RecoveryProgress(body + "\n"));
+        call.show(new RecoveryProgress(body + "\n", call.names()));
     }
 
     private static void abort(Invocation call) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.pdtoolkit.bytes.Bytes;
@@ -189,9 +190,13 @@ final class ClusterCollector {
         }
         progress.step("Reading the table names from TiDB");
         try {
-            contents.setTables(
-                    contents.spool()
-                            .store(SavedSchema.json(Catalog.read(tidb.schema(), tableIds))));
+            Catalog catalog = Catalog.read(tidb.schema(), tableIds, Set.of(), Catalog.UNLIMITED);
+            if (catalog.isComplete() || catalog.hasNames()) {
+                contents.setTables(contents.spool().store(SavedSchema.json(catalog.tables())));
+            }
+            if (!catalog.isComplete()) {
+                contents.missing("table names", catalog.note());
+            }
         } catch (CtlException e) {
             Cancellation.check();
             contents.missing("table names", e.getMessage() + "; see --tidb");

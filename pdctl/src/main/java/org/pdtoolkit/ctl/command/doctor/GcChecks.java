@@ -11,14 +11,13 @@ import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.GrpcStatus;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
-import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.GcStates;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.ctl.tidb.GcHolders;
 
 /** Checks that GC advances in every keyspace, and names what holds it back. */
 final class GcChecks {
@@ -27,16 +26,23 @@ final class GcChecks {
     /** The default gc-ttl of TiCDC and tidb_gc_max_wait_time of TiDB. */
     private static final Duration LAG_MAX = Duration.ofHours(24);
 
+    /**
+     * A transaction is reported before TiDB stops protecting it, which it does at {@link #LAG_MAX}.
+     */
+    private static final Duration TRANSACTION_MAX = LAG_MAX.dividedBy(2);
+
+    /** TiCDC moves its safe point once a minute, so a smaller lag is normal. */
+    private static final Duration CHANGEFEED_LAG_MIN = Duration.ofMinutes(5);
+
     private static final int FINDINGS_MAX = 10;
     private static final String WORKER = "gc_worker";
-    private static final String SERVER_INFO = "/tidb/server/info/";
-    private static final String MIN_START_TS = "/tidb/server/minstartts/";
 
     private final ClusterView cluster;
     private final Commands commands;
     private final CheckReport report;
     private final Instant now;
     private final GcPace pace;
+    private final GcHolders holders;
     private int findings;
 
     GcChecks(ClusterView cluster, Commands commands, CheckReport report) {
@@ -45,6 +51,7 @@ final class GcChecks {
         this.report = report;
         now = cluster.connection().now();
         pace = new GcPace(cluster, now);
+        holders = new GcHolders(cluster.client().connection());
     }
 
     void run() {
@@ -140,10 +147,19 @@ final class GcChecks {
             long ttl = JsonNumbers.unsigned(service, "expired_at") - now.getEpochSecond();
             if (id.equals(WORKER)) {
                 worker = ts;
+            } else if (ttl > 0
+                    && !isAbandoned(service, services)
+                    && warnOfDeadline(id, ts, ttl, point)) {
+                held = true;
             } else if (ttl > 0 && holds(ts, Map.of(GcStates.NO_KEYSPACE, point))) {
                 held = true;
                 warn(
-                        "the service " + id + " holds GC back " + since(ts) + expiry(ttl),
+                        "the service "
+                                + id
+                                + " holds GC back "
+                                + since(ts)
+                                + expiry(ttl)
+                                + owner(id, ts),
                         "resume or remove the backup, changefeed or job behind "
                                 + id
                                 + "; only if it is gone for good, delete its safe point",
@@ -153,6 +169,84 @@ final class GcChecks {
         if (!held) {
             withoutBarrier("GC", GcStates.NO_KEYSPACE, point, worker);
         }
+    }
+
+    private String owner(String id, long ts) {
+        String owner = holders.owner(id, ts);
+        return owner.isEmpty() ? "" : ", for " + owner;
+    }
+
+    /**
+     * Returns whether TiCDC has since renewed a safe point with another id; see {@link
+     * TicdcChecks}.
+     */
+    private static boolean isAbandoned(Object service, List<Object> services) {
+        String ticdc = GcHolders.ticdcCluster(Json.text(service, "service_id"));
+        return !ticdc.isEmpty()
+                && services.stream()
+                        .filter(
+                                other ->
+                                        GcHolders.ticdcCluster(Json.text(other, "service_id"))
+                                                .equals(ticdc))
+                        .anyMatch(
+                                other ->
+                                        JsonNumbers.unsigned(other, "expired_at")
+                                                > JsonNumbers.unsigned(service, "expired_at"));
+    }
+
+    /**
+     * Warns of a changefeed or paused log backup that has used a quarter of the time in which it
+     * can be resumed. TiCDC renews its safe point with gc-ttl as the TTL, and gives up a changefeed
+     * that is further behind than that.
+     *
+     * @return whether there was a warning
+     */
+    private boolean warnOfDeadline(String id, long ts, long ttlSeconds, long point) {
+        boolean backup = GcHolders.isPausedBackup(id);
+        if ((!backup && GcHolders.ticdcCluster(id).isEmpty()) || ttlSeconds > Integer.MAX_VALUE) {
+            return false;
+        }
+        Duration lag = Duration.between(Times.ofTso(ts), now);
+        Duration allowed = Duration.ofSeconds(ttlSeconds).plus(backup ? lag : Duration.ZERO);
+        Duration retained = Duration.between(Times.ofTso(point), now);
+        if (retained.compareTo(allowed) > 0 && pace.isAhead(ts, GcStates.NO_KEYSPACE, point)) {
+            // A long tidb_gc_life_time keeps the data beyond the TTL.
+            allowed = retained;
+        }
+        if (lag.compareTo(CHANGEFEED_LAG_MIN) < 0
+                || (lag.compareTo(allowed.dividedBy(4)) < 0
+                        && !holds(ts, Map.of(GcStates.NO_KEYSPACE, point)))) {
+            return false;
+        }
+        Duration left = allowed.minus(lag);
+        String owner = holders.owner(id, ts);
+        String finding =
+                "the service "
+                        + id
+                        + " holds GC back by "
+                        + age(ts)
+                        + " for "
+                        + (owner.isEmpty() ? "a changefeed" : owner);
+        if (left.isNegative()) {
+            warn(
+                    finding
+                            + "; either gc-ttl has passed, or TiCDC is down and its"
+                            + " safe point expires "
+                            + Times.expiry(ttlSeconds),
+                    "start TiCDC and resume the changefeed now; only if it is gone"
+                            + " for good, delete its safe point",
+                    commands.pdctl("service-gc-safepoint delete", id));
+        } else {
+            warn(
+                    finding + "; about " + Times.span(left) + " left to resume it",
+                    backup
+                            ? "run 'br log resume' in that time, or the log backup"
+                                    + " needs a new full backup"
+                            : "check 'cdc cli changefeed list', then resume or remove"
+                                    + " the changefeed, or raise TiCDC's gc-ttl; after that"
+                                    + " time, the downstream must be copied again");
+        }
+        return true;
     }
 
     /** Reports the old barriers of a scope, and returns whether there are any. */
@@ -169,7 +263,8 @@ final class GcChecks {
                                 + scope
                                 + " back "
                                 + since(ts)
-                                + expiry(JsonNumbers.unsigned(barrier, "ttl_seconds")),
+                                + expiry(JsonNumbers.unsigned(barrier, "ttl_seconds"))
+                                + owner(id, ts),
                         "resume or remove the backup, changefeed or job behind "
                                 + id
                                 + ", which then moves or deletes its barrier",
@@ -182,25 +277,26 @@ final class GcChecks {
     /** Reports GC that is behind although no barrier holds it back. */
     private void withoutBarrier(String subject, long keyspaceId, long gc, long txn) {
         long point = gc == 0 ? txn : gc;
-        if (point == 0 || !isOld(point)) {
+        if (point == 0 || !isOlder(point, TRANSACTION_MAX)) {
             return;
         }
         String finding = subject + " is behind " + since(point);
         String namespace =
                 keyspaceId == GcStates.NO_KEYSPACE ? "" : "/keyspaces/tidb/" + keyspaceId;
-        Optional<ProtoMessage> session =
-                findings < FINDINGS_MAX ? oldSession(namespace + MIN_START_TS) : Optional.empty();
-        long start = session.map(pair -> Long.parseLong(pair.text(5))).orElse(0L);
-        if (session.isPresent() && holds(start, Map.of(keyspaceId, gc))) {
-            String id = session.get().text(1).substring((namespace + MIN_START_TS).length());
+        Optional<GcHolders.Transaction> session =
+                findings < FINDINGS_MAX ? oldestTransaction(namespace) : Optional.empty();
+        long start = session.map(GcHolders.Transaction::startTs).orElse(0L);
+        if (session.isPresent()
+                && isOlder(start, isOld(point) ? LAG_MAX : TRANSACTION_MAX)
+                && !pace.isAhead(start, keyspaceId, gc)) {
             warn(
                     finding
                             + ": a transaction on the TiDB server "
-                            + serverName(namespace, id)
+                            + session.get().server()
                             + " has run for "
                             + age(start),
                     "find it in information_schema.cluster_tidb_trx, and end it");
-        } else if (pace.lastAdvance(keyspaceId, gc).isEmpty()) {
+        } else if (isOld(point) && pace.lastAdvance(keyspaceId, gc).isEmpty()) {
             warn(
                     finding + ", although no barrier holds it back",
                     txn != 0 && !isOld(txn)
@@ -211,40 +307,9 @@ final class GcChecks {
         }
     }
 
-    /** Returns the SQL address that a TiDB server has registered under its id, or else the id. */
-    private String serverName(String namespace, String id) {
+    private Optional<GcHolders.Transaction> oldestTransaction(String namespace) {
         try {
-            for (ProtoMessage pair :
-                    range(new ProtoMessage().with(1, namespace + SERVER_INFO + id))) {
-                Object info = Json.parse(pair.text(5));
-                String host = Json.text(info, "ip");
-                if (!host.isEmpty()) {
-                    return (host.contains(":") ? "[" + host + "]" : host)
-                            + ":"
-                            + Json.text(info, "listening_port");
-                }
-            }
-        } catch (CtlException unreadable) {
-            Cancellation.check();
-        }
-        return id;
-    }
-
-    private List<ProtoMessage> range(ProtoMessage request) {
-        return new GrpcCall(cluster.client().connection())
-                .askAny("get the transactions of TiDB", "etcdserverpb.KV/Range", request)
-                .messages(2);
-    }
-
-    /** Returns the key of a TiDB server whose oldest transaction is old. */
-    private Optional<ProtoMessage> oldSession(String prefix) {
-        ProtoMessage range =
-                new ProtoMessage().with(1, prefix).with(2, prefix.replaceFirst("/$", "0"));
-        try {
-            return range(range).stream()
-                    .filter(pair -> pair.text(5).matches("[1-9]\\d{0,17}"))
-                    .filter(pair -> isOld(Long.parseLong(pair.text(5))))
-                    .min(Comparator.comparingLong(pair -> Long.parseLong(pair.text(5))));
+            return holders.oldestTransaction(namespace);
         } catch (CtlException e) {
             Cancellation.check();
             report.notChecked(CHECK, e);
@@ -259,7 +324,11 @@ final class GcChecks {
     }
 
     private boolean isOld(long ts) {
-        return Times.ofTso(ts).isBefore(now.minus(LAG_MAX));
+        return isOlder(ts, LAG_MAX);
+    }
+
+    private boolean isOlder(long ts, Duration age) {
+        return Times.ofTso(ts).isBefore(now.minus(age));
     }
 
     private String age(long ts) {

@@ -1,12 +1,12 @@
 package org.pdtoolkit.ctl.command.doctor;
 
 import java.util.List;
-import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.tidb.GcHolders;
 
 /**
  * Finds the safe points that TiCDC set before a move or a restore. TiCDC's service id ends with
@@ -14,9 +14,6 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
  * stops GC until it expires.
  */
 final class TicdcChecks {
-    /** Excludes the short-lived ids, which end with the name of a changefeed. */
-    private static final Pattern SERVICE =
-            Pattern.compile("(?!.*\\d-(?:creating|resuming|initializing)-)(ticdc-.+-)\\d+");
 
     private final ClusterView cluster;
     private final Commands commands;
@@ -35,7 +32,7 @@ final class TicdcChecks {
                 services.stream()
                         .filter(service -> JsonNumbers.unsigned(service, "expired_at") > now)
                         .map(service -> Json.text(service, "service_id"))
-                        .filter(SERVICE.asMatchPredicate())
+                        .filter(id -> !GcHolders.ticdcCluster(id).isEmpty())
                         .toList();
         if (ids.isEmpty()) {
             return;
@@ -49,7 +46,8 @@ final class TicdcChecks {
                         .message(1)
                         .number(1);
         for (String id : ids) {
-            String current = SERVICE.matcher(id).replaceFirst("$1") + Long.toUnsignedString(etcdId);
+            String current =
+                    "ticdc-" + GcHolders.ticdcCluster(id) + "-" + Long.toUnsignedString(etcdId);
             if (!ids.contains(current)) {
                 report.warning(
                         GcChecks.CHECK,

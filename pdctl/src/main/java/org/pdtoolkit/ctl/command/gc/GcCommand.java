@@ -65,7 +65,8 @@ public final class GcCommand {
         shown.replace(SERVICES, services);
         call.show(
                 new TabularResponse(
-                        Json.pretty(shown), tree -> GcTables.services(tree, call.client().now())));
+                        Json.pretty(shown),
+                        tree -> new GcTables(call).services(tree, call.client().now())));
     }
 
     private static void deleteSafePoint(Invocation call) {

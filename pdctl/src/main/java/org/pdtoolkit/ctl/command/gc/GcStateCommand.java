@@ -75,6 +75,6 @@ public final class GcStateCommand {
         call.show(
                 new TabularResponse(
                         Json.pretty(tree),
-                        same -> GcTables.states(states, global, call.client().now())));
+                        same -> new GcTables(call).states(states, global, call.client().now())));
     }
 }

@@ -4,21 +4,39 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
+import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.model.GcStates;
+import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.ctl.tidb.GcHolders;
 
 /** Shows safe points and barriers as times and ages, and marks those that block GC. */
 final class GcTables {
     private static final String WORKER = "gc_worker";
     private static final String BLOCKS = "blocks GC";
 
-    private GcTables() {}
+    /** Names the owners; {@code null} in the formats that scripts read. */
+    private final GcHolders holders;
+
+    GcTables(Invocation call) {
+        boolean named =
+                call.isForPeople()
+                        || call.settings().format() == Format.TABLE
+                        || call.flag(GlobalOptions.NAMES);
+        holders = named ? new GcHolders(call.client().connection()) : null;
+    }
+
+    private String withOwner(String note, String id, long ts) {
+        String owner = holders == null ? "" : holders.owner(id, ts);
+        return note + (note.isEmpty() || owner.isEmpty() ? "" : ": ") + owner;
+    }
 
     /** Returns the table for the response of {@code gc/safepoint}. */
-    static Table services(Object response, Instant now) {
+    Table services(Object response, Instant now) {
         List<?> services = Json.list(response, "service_gc_safe_points");
         long reached =
                 services.stream()
@@ -41,13 +59,19 @@ final class GcTables {
             long ts = JsonNumbers.unsigned(service, "safe_point");
             long ttl = JsonNumbers.unsigned(service, "expired_at") - now.getEpochSecond();
             String note = id.equals(WORKER) ? "" : note(ts, ttl, reached);
-            rows.add(List.of(id, time(ts), age(ts, now), Times.expiry(ttl), note));
+            rows.add(
+                    List.of(
+                            id,
+                            time(ts),
+                            age(ts, now),
+                            Times.expiry(ttl),
+                            withOwner(note, id, ts)));
         }
         return new Table(List.of("SERVICE", "SAFE POINT", "AGE", "EXPIRES", "NOTE"), rows);
     }
 
     /** Returns the table for the output of {@code gc-state}. */
-    static Table states(List<?> states, List<?> globalBarriers, Instant now) {
+    Table states(List<?> states, List<?> globalBarriers, Instant now) {
         List<List<String>> rows = new ArrayList<>();
         long newest = 0;
         for (Object state : states) {
@@ -66,7 +90,7 @@ final class GcTables {
         return new Table(List.of("KEYSPACE", "NAME", "TIME", "AGE", "EXPIRES", "NOTE"), rows);
     }
 
-    private static List<String> row(String keyspace, Object barrier, long reached, Instant now) {
+    private List<String> row(String keyspace, Object barrier, long reached, Instant now) {
         long ts = JsonNumbers.unsigned(barrier, "barrier_ts");
         long ttl = JsonNumbers.unsigned(barrier, "ttl_seconds");
         return List.of(
@@ -75,7 +99,7 @@ final class GcTables {
                 time(ts),
                 age(ts, now),
                 Times.expiry(ttl),
-                note(ts, ttl, reached));
+                withOwner(note(ts, ttl, reached), Json.text(barrier, "barrier_id"), ts));
     }
 
     /** A barrier blocks GC once the GC worker has reached it. */

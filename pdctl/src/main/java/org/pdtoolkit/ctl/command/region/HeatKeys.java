@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.KeyArgument;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -59,9 +60,9 @@ record HeatKeys(KeySpan span, String format, TableRanges table) {
         }
         TableRanges table = TableOption.read(call);
         KeySpan prefix =
-                table == null ? withPrefix(key(call.option(PREFIX), format)) : table.hull();
-        Bytes from = key(call.option(FROM), format);
-        Bytes to = key(call.option(TO), format);
+                table == null ? withPrefix(key(call, call.option(PREFIX), format)) : table.hull();
+        Bytes from = key(call, call.option(FROM), format);
+        Bytes to = key(call, call.option(TO), format);
         boolean toFirst =
                 !to.isEmpty() && (prefix.end().isEmpty() || to.compareTo(prefix.end()) < 0);
         KeySpan span =
@@ -93,8 +94,8 @@ record HeatKeys(KeySpan span, String format, TableRanges table) {
         }
     }
 
-    private static Bytes key(String text, String format) {
-        return Bytes.wrap(Keys.parse(text == null ? "" : text, format));
+    private static Bytes key(Invocation call, String text, String format) {
+        return Bytes.wrap(KeyArgument.parse(call, text == null ? "" : text, format));
     }
 
     private static KeySpan withPrefix(Bytes prefix) {

@@ -6,10 +6,12 @@ import java.util.Map;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.KeyArgument;
 import org.pdtoolkit.ctl.keys.KeyText;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.tidb.KeyName;
 
 /** {@code key KEY}: converts a key between formats, and names its table on a terminal. */
 public final class KeyCommand {
@@ -20,7 +22,7 @@ public final class KeyCommand {
                         "key",
                         "Converts a key to hex, escaped and table notation.",
                         KeyCommand::run)
-                .argument("KEY", "a key in hex, raw, escaped or table notation")
+                .argument("KEY", "a key in hex, raw, escaped or table notation, or its name")
                 .option(
                         "--format",
                         "FORMAT",
@@ -38,8 +40,21 @@ public final class KeyCommand {
         String text = call.argument(0);
         String format = call.option("--format");
         boolean hex = text.length() % 2 == 0 && text.matches("(0x)?[0-9a-fA-F]+");
-        byte[] key = Keys.parse(text, format == null && !hex ? "table" : format);
-        call.show(new Forms(key, call.names().nameOf(Bytes.wrap(key))));
+        String notation = format == null && !hex ? "table" : format;
+        KeyName typed = KeyName.parse(text);
+        // Scripts convert plain keys such as a.b without any cluster.
+        boolean plain = typed != null && typed.couldBePlainText() && !call.names().isOn();
+        byte[] key = plain ? Keys.parse(text, notation) : KeyArgument.parse(call, text, notation);
+        String name = call.names().nameOf(Bytes.wrap(key));
+        call.show(new Forms(key, name));
+        if (plain && "table".equals(notation)) {
+            call.note("'" + text + "' was read as plain bytes; for the table, pass --names");
+        }
+        if (KeyName.hasSortKey(name)) {
+            call.note(
+                    "the column's collation stores a sort key, from which the text"
+                            + " cannot be restored");
+        }
     }
 
     private record Forms(byte[] key, String sqlName) implements View {

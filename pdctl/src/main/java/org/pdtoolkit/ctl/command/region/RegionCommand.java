@@ -11,6 +11,7 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.KeyArgument;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -154,14 +155,17 @@ public final class RegionCommand {
                                         "key",
                                         "Shows the region that contains a key.",
                                         RegionCommand::byKey)))
-                .argument("KEY", "the key, in hex unless --format is given")
+                .argument("KEY", "the key in hex or by name, unless --format is given")
                 .example(
                         "pdctl region key 7480000000000000FF2D",
-                        "pdctl region key --format raw k05");
+                        "pdctl region key --format raw k05")
+                .about(
+                        "A name is a key as pdctl shows it, such as 'shop.orders row"
+                                + " 30' for the row with that primary key.");
     }
 
     private static void byKey(Invocation call) {
-        byte[] key = Keys.parse(call.argument(0), call.option("--format"));
+        byte[] key = KeyArgument.parse(call, call.argument(0), call.option("--format"));
         showOne(call, "key/" + Keys.urlEncode(key), "PD knows no region that contains the key");
     }
 
@@ -194,10 +198,10 @@ public final class RegionCommand {
         StringBuilder path = new StringBuilder(REGIONS).append("/key?");
         if (words.size() > 1) {
             path.append("end_key=")
-                    .append(Keys.urlEncode(Keys.parse(words.get(1), format)))
+                    .append(Keys.urlEncode(KeyArgument.parse(call, words.get(1), format)))
                     .append('&');
         }
-        path.append("key=").append(Keys.urlEncode(Keys.parse(words.get(0), format)));
+        path.append("key=").append(Keys.urlEncode(KeyArgument.parse(call, words.get(0), format)));
         if (words.size() > 2) {
             path.append("&limit=").append(signedLimit(words.get(2)));
         }

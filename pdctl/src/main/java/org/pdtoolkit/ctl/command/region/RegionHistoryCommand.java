@@ -7,6 +7,7 @@ import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.KeyArgument;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -69,7 +70,7 @@ final class RegionHistoryCommand {
     }
 
     private static void byKey(Invocation call) {
-        byte[] key = Keys.parse(call.argument(0), call.option(FORMAT));
+        byte[] key = KeyArgument.parse(call, call.argument(0), call.option(FORMAT));
         TimeRange period = TimeOptions.range(call, PERIOD_DEFAULT);
         RegionHistory history =
                 RegionHistory.ofKey(

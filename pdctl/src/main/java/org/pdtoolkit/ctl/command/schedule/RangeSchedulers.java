@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.KeyArgument;
 import org.pdtoolkit.ctl.keys.Keys;
 
 /** The {@code scheduler add} subcommands for schedulers that work on one key range. */
@@ -98,8 +99,11 @@ final class RangeSchedulers {
         String format = call.option("--format");
         Map<String, Object> body = new TreeMap<>();
         body.put("name", name);
-        body.put("start-key", Keys.urlEncode(Keys.parse(call.argument(first), format)));
-        body.put("end-key", Keys.urlEncode(Keys.parse(call.argument(first + 1), format)));
+        body.put(
+                "start-key", Keys.urlEncode(KeyArgument.parse(call, call.argument(first), format)));
+        body.put(
+                "end-key",
+                Keys.urlEncode(KeyArgument.parse(call, call.argument(first + 1), format)));
         return body;
     }
 }

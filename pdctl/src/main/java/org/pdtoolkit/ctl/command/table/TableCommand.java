@@ -2,13 +2,19 @@ package org.pdtoolkit.ctl.command.table;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TableOption;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.RegionRuns;
 import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.ctl.tidb.Catalog;
 import org.pdtoolkit.ctl.tidb.Schema;
 import org.pdtoolkit.ctl.tidb.SqlName;
 import org.pdtoolkit.ctl.tidb.TableInfo;
@@ -22,6 +28,10 @@ public final class TableCommand {
     private static final String SORT = "--sort";
     private static final String LIMIT = "--limit";
     private static final String DATABASES = "--databases";
+    private static final String PARTITIONS = "--partitions";
+    private static final String INDEXES = "--indexes";
+    private static final String STORE = "--store";
+    private static final String MISPLACED = "--misplaced";
     private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(60);
 
     private TableCommand() {}
@@ -41,6 +51,14 @@ public final class TableCommand {
                         "only the first N; default: 30 on a terminal, else all",
                         List.of("10", "100", "1000"))
                 .flag(DATABASES, "list the databases instead of the tables")
+                .flag(PARTITIONS, "list each partition separately")
+                .flag(INDEXES, "list the rows and each index separately")
+                .option(
+                        STORE,
+                        "ID",
+                        "count only regions with a peer on this store",
+                        CompletionSource.STORES)
+                .flag(MISPLACED, "count only regions that do not meet their policy or rules")
                 .about(
                         "For one table, shows its indexes and partitions, its leaders and peers by"
                                 + " store and zone, its placement rules, and its unhealthy and hot"
@@ -72,39 +90,122 @@ public final class TableCommand {
         String text = call.arguments().isEmpty() ? "" : call.argument(0);
         long id = SqlName.id(text);
         SqlName name = SqlName.parse(text);
+        if (call.flag(DATABASES) && (call.flag(PARTITIONS) || call.flag(INDEXES))) {
+            throw CtlException.usage(
+                    "--databases cannot be combined with --partitions or --indexes",
+                    "omit one of them");
+        }
         boolean needsNames = !text.isEmpty() && id == TableKeys.NO_TABLE || call.flag(DATABASES);
         Schema schema =
                 needsNames
                         ? call.tidb().schema()
                         : call.tidb().schemaIfAny(call.isQuick(), call::note);
-        PdClient client = call.client(SCAN_TIMEOUT);
-        if (id != TableKeys.NO_TABLE && (schema == null || !schema.databases().contains(text))) {
-            TableInfo table = schema == null ? null : schema.byId(id);
-            if (table == null && schema != null) {
-                call.note("TiDB has no table with the id " + id + "; it may have been dropped");
-            }
-            show(call, client, table == null ? TableInfo.unnamed(id) : table, schema);
+        if (id != TableKeys.NO_TABLE
+                && (schema == null
+                        || !Cancellation.orElse(() -> schema.databases().contains(text), false))) {
+            show(call, new TableRanges(byId(call, schema, id)), schema);
         } else if (!name.table().isEmpty()) {
-            show(call, client, TableOption.find(schema, name), schema);
+            show(call, TableOption.byName(call, text), schema);
         } else {
             String database = text.isEmpty() ? null : TableOption.database(schema, name.database());
-            List<RegionRun> runs =
-                    RegionRuns.read(client, KeySpan.ALL, TableKeys.TABLE_PREFIX_BYTES, call::note);
-            TableList.Selection selection =
+            list(
+                    call,
+                    schema,
                     new TableList.Selection(
                             database,
                             call.flag(DATABASES),
+                            call.flag(PARTITIONS),
+                            call.flag(INDEXES),
+                            filter(call),
                             order,
-                            limit == null ? 0 : Integer.parseInt(limit));
-            call.show(new TableList(schema, runs, selection));
-            noteGaps(call, runs, List.of(KeySpan.ALL));
+                            limit == null ? 0 : Integer.parseInt(limit)));
         }
     }
 
-    private static void show(Invocation call, PdClient client, TableInfo table, Schema schema) {
-        TableRanges ranges = new TableRanges(table);
+    private static RegionFilter filter(Invocation call) {
+        String store = call.option(STORE);
+        return new RegionFilter(
+                store == null ? null : Ids.decimal(store, "store id", "pdctl table --store 4"),
+                call.flag(MISPLACED));
+    }
+
+    private static TableInfo byId(Invocation call, Schema schema, long id) {
+        TableInfo unnamed = TableInfo.unnamed(id);
+        if (schema == null) {
+            return unnamed;
+        }
+        try {
+            TableInfo table = schema.byId(id);
+            if (table == null) {
+                call.note("TiDB has no table with the id " + id + "; it may have been dropped");
+            } else if (table.id() != id) {
+                call.note(
+                        "t"
+                                + id
+                                + " is the partition "
+                                + table.label(id)
+                                + "; showing its whole table");
+            }
+            return table == null ? unnamed : table;
+        } catch (CtlException e) {
+            Cancellation.check();
+            TableInfo listed =
+                    Catalog.listed(schema, call.tidb().timeLimit()).getOrDefault(id, unnamed);
+            TableOption.noteUndefined(call, listed, e);
+            return listed;
+        }
+    }
+
+    private static void list(Invocation call, Schema schema, TableList.Selection selection) {
+        List<RegionRun> runs =
+                selection
+                        .filter()
+                        .read(
+                                call.client(SCAN_TIMEOUT),
+                                selection.indexes()
+                                        ? TableKeys.INDEX_PREFIX_BYTES
+                                        : TableKeys.TABLE_PREFIX_BYTES,
+                                call::note);
+        SortedSet<Long> ids = Catalog.startIds(runs);
+        Catalog catalog =
+                schema == null
+                        ? Catalog.of(List.of(), ids, "no TiDB")
+                        : Catalog.read(
+                                schema,
+                                ids,
+                                selection.detailedIds(runs),
+                                call.isForPeople() ? call.tidb().timeLimit() : Catalog.UNLIMITED);
+        call.show(new TableList(catalog, runs, selection));
+        if (schema != null && !catalog.isComplete()) {
+            call.note(catalog.note());
+        }
+        noteGaps(call, runs, selection.filter().isAll() ? List.of(KeySpan.ALL) : List.of());
+    }
+
+    private static void show(Invocation call, TableRanges ranges, Schema schema) {
+        TableInfo table = ranges.table();
+        if (Stream.of(PARTITIONS, INDEXES, STORE, MISPLACED).anyMatch(call::flag)) {
+            throw CtlException.usage(
+                    "--partitions, --indexes, --store and --misplaced apply only to"
+                            + " the list of tables",
+                    "omit the flag: the report of one table has its parts, stores and rules");
+        }
+        if (ranges.isRowsOrIndex()) {
+            throw CtlException.usage(
+                    "'" + call.argument(0) + "' is not a whole table or partition",
+                    "name only " + table.label() + ", or pass this name to 'pdctl region --table'");
+        }
+        PdClient client = call.client(SCAN_TIMEOUT);
         List<RegionRun> runs = ranges.runs(client, call::note);
-        TableParts parts = TableParts.of(table, runs, ranges.neighbours(runs, schema));
+        List<KeySpan> neighbours =
+                table.isDefined()
+                        ? Cancellation.orElse(() -> ranges.neighbours(runs, schema), null)
+                        : null;
+        TableParts parts =
+                TableParts.of(
+                        table,
+                        runs,
+                        neighbours == null ? ranges.neighbours(runs, null) : neighbours);
         call.show(new TableReport(table, parts, TablePlacement.read(client, ranges), call.names()));
         noteGaps(call, runs, table.physicalIds().stream().map(TableKeys::table).toList());
     }

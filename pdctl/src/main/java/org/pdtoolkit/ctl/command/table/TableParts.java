@@ -44,16 +44,12 @@ record TableParts(
         Usage.assign(runs, parts);
 
         parts = new ArrayList<>(others);
-        List<Long> local =
-                table.partitions().isEmpty()
-                        ? List.of(table.id())
-                        : table.partitions().stream().map(TableInfo.Partition::id).toList();
-        for (long id : local) {
+        for (long id : table.idsOf(null)) {
             parts.add(new Usage.Part(TableKeys.rows(id), result.rows));
         }
         for (TableInfo.Index index : table.indexes()) {
             result.indexes.put(index, new Usage());
-            for (long id : index.global() ? List.of(table.id()) : local) {
+            for (long id : table.idsOf(index)) {
                 parts.add(
                         new Usage.Part(TableKeys.index(id, index.id()), result.indexes.get(index)));
             }

@@ -37,7 +37,8 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
     @Override
     public Table table() {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(UsageText.row(parts.total(), info.label(), Long.toString(info.id())));
+        long id = info.physicalIds().size() == 1 ? info.physicalIds().get(0) : info.id();
+        rows.add(UsageText.row(parts.total(), info.label(id), Long.toString(id)));
         if (!parts.indexes().isEmpty()) {
             rows.add(UsageText.row(parts.rows(), "  rows", ""));
         }
@@ -48,7 +49,7 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
                                         UsageText.row(
                                                 usage,
                                                 (index.global() ? "  global index " : "  index ")
-                                                        + SqlName.quote(index.name()),
+                                                        + index.label(),
                                                 Long.toString(index.id()))));
         return new Table(UsageText.headings("TABLE", "ID"), rows);
     }
@@ -99,7 +100,7 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
             return "No TiFlash replicas.";
         }
         String present = Words.count(placement.tiflashRegions, "region") + " on TiFlash stores.";
-        return info.name().isEmpty()
+        return !info.isDefined()
                 ? present
                 : "TiFlash: "
                         + Words.count(info.tiflashReplicas(), "replica")
@@ -267,6 +268,6 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
     }
 
     private String start(Region region) {
-        return RegionText.start(region.span(), info.name().isEmpty() ? TableNames.NONE : names);
+        return RegionText.start(region.span(), !info.isDefined() ? TableNames.NONE : names);
     }
 }

@@ -1,0 +1,74 @@
+package org.pdtoolkit.ctl.command.table;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.RegionRuns;
+import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.preview.RuleCheck;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionRun;
+
+/**
+ * Selects the regions that the list of tables counts.
+ *
+ * @param store the id of a store on which a region must have a peer; {@code null} for any
+ * @param misplaced whether a region must violate its placement rules
+ */
+record RegionFilter(String store, boolean misplaced) {
+    boolean isAll() {
+        return store == null && !misplaced;
+    }
+
+    /** Describes the regions, such as {@code regions on store 4}. */
+    String text() {
+        return "regions"
+                + (store == null ? "" : " on store " + store)
+                + (misplaced ? " that do not meet their placement rules" : "");
+    }
+
+    /** Returns the selected regions in key order. */
+    List<RegionRun> read(PdClient client, int prefixBytes, Consumer<String> progress) {
+        if (isAll()) {
+            return RegionRuns.read(client, KeySpan.ALL, prefixBytes, progress);
+        }
+        StoreLiveness stores = StoreLiveness.read(client);
+        RuleCheck rules =
+                misplaced
+                        ? new RuleCheck(
+                                client,
+                                stores,
+                                client.json("get the configuration", ApiCommands.CONFIG),
+                                span -> true)
+                        : null;
+        List<RegionRun> runs = new ArrayList<>();
+        Consumer<Region> collect =
+                region -> {
+                    if (rules == null || !rules.add(region, region.span()).isEmpty()) {
+                        runs.add(RegionRun.of(region, RegionScan.isReported(region)));
+                    }
+                };
+        if (store == null) {
+            RegionScan.all(client, collect);
+        } else {
+            long id = Long.parseUnsignedLong(store);
+            RegionScan.onStores(client, List.of(id), collect);
+            // After a restore, regions can have peers on a store that PD has no record of.
+            if (runs.isEmpty() && stores.get(id) == null) {
+                throw new CtlException(
+                        ExitCode.NOT_FOUND,
+                        "store " + store + " does not exist",
+                        "'pdctl store' lists the stores");
+            }
+        }
+        runs.sort(Comparator.comparing(run -> run.span().start()));
+        return runs;
+    }
+}
