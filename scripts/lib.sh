@@ -243,10 +243,12 @@ port_is_taken() {
 }
 
 # Succeeds if a process has exited. Zombies count as exited: some containers never reap them.
+# The main thread becomes a zombie first, while other threads may still hold the ports and locks.
 is_gone() {
-    local state
+    local state threads
     if read -r state 2>/dev/null <"/proc/$1/stat"; then
-        [[ ${state##*) } == Z* ]]
+        threads=("/proc/$1/task"/*)
+        [[ ${state##*) } == Z* ]] && ((${#threads[@]} <= 1))
     else
         ! kill -0 "$1" 2>/dev/null
     fi

@@ -241,9 +241,9 @@ class DoctorTest {
             blocked route    | ports failed                    | pd3 is running, but
             no majority      | ports failed, quorum failed, stores warning | recover"
             stale leader     | ports failed, quorum failed     | not a majority
-            store silent     | replicas warning, stores failed | store delete 1
-            last spare gone  | replicas warning, stores failed | add a new one first
-            quorum lost      | regions failed, replicas warning, stores failed | dead stores 1, 2
+            store silent     | stores failed, replicas warning | store delete 1
+            last spare gone  | stores failed, replicas warning | add a new one first
+            quorum lost      | stores failed, regions failed, replicas warning | dead stores 1, 2
             store full       | space failed                    | disk is full on store 1
             store low        | space warning                   | low-space-ratio (0.8) on store 1
             drain stalls     | scale-in warning                | store cancel-delete 1
@@ -423,8 +423,8 @@ class DoctorTest {
         String out = Cli.onTerminal(Map.of("NO_COLOR", "1"), 80, "-u", pd.url(), "doctor").out();
 
         assertTrue(out.lines().allMatch(line -> line.length() <= 80), out);
-        assertTrue(out.contains("\n\nNEXT STEPS\nregions: start stores 1, 2."), out);
-        assertTrue(out.contains("\n    pdctl -u " + pd.url() + " recover\nstores: "), out);
+        assertTrue(out.contains("\n\nNEXT STEPS\nstores: start stores 1, 2;"), out);
+        assertTrue(out.contains("\n    pdctl -u " + pd.url() + " recover\nswap: "), out);
     }
 
     @Test
@@ -467,5 +467,44 @@ class DoctorTest {
         String date = "Date: Fri, 31 Dec 1999 23:59:59 GMT\r\n";
         String answer = "HTTP/1.1 200 OK\r\n" + date + "Content-Length: 2\r\n\r\n{}";
         socket.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    @Test
+    void aForgottenStoreIsTheCauseOfAHoleAndNoCommandDeniesIt() {
+        String all = "stores?state=0&state=1&state=2";
+        String list =
+                "{'unregistered_stores':[{'id':7,'connected':true,'source_address':'10.0.1.7'}],"
+                        + responses.get(all).substring(1);
+        responses.put(all, list);
+        responses.put("stores?unregistered", list);
+        responses.put("store/7", "404 'store 7 not found'");
+        responses.put("store/8", "404 'store 8 not found'");
+        responses.put("regions/range-holes", "[['6D','']]");
+        String name = "unregistered store 7 (heartbeats from 10.0.1.7)";
+
+        Cli cli = doctor();
+        assertEquals("stores failed, holes failed", problems(cli));
+        assertTrue(cli.out().contains("restart the " + name), cli.out());
+        Cli forgotten = Cli.run("-u", pd.url(), "store", "7");
+        Cli unknown = Cli.run("-u", pd.url(), "store", "8");
+        assertTrue(forgotten.err().contains(name), forgotten.err());
+        assertTrue(unknown.err().contains("not found"), unknown.err());
+        assertEquals(unknown.exit(), forgotten.exit());
+        String holes = Cli.run("-u", pd.url(), "region", "range-holes", "-o", "table").out();
+        assertEquals("START END m (end) ", holes.replaceAll("\\s+", " "));
+    }
+
+    @Test
+    void saysWhyManyEmptyRegionsAreNotMerged() {
+        responses.put("regions/check/empty-region", "{'count':900,'regions':[{'id':9}]}");
+        responses.put("config/schedule", "{'enable-cross-table-merge':'false'}");
+        Cli cli = doctor();
+        assertEquals("merges warning", problems(cli));
+        assertTrue(cli.out().contains("config set enable-cross-table-merge true"), cli.out());
+
+        responses.put("explain/region/9", "[{'cause':'no-merge','reason':'a rule ends here'}]");
+        cli = doctor();
+        assertEquals("", problems(cli));
+        assertTrue(cli.out().contains("900 regions are empty: a rule ends here"), cli.out());
     }
 }

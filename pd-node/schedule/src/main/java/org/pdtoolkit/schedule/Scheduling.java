@@ -82,6 +82,7 @@ public final class Scheduling {
         splitScatter = new SplitScatter(cluster, operators, scatter);
         storeLifecycle = new StoreLifecycle(cluster);
         recovery = new UnsafeRecovery(cluster);
+        cluster.unregisteredSilence(recovery.unregistered()::silentMillis);
         maintenance = new MaintenanceTracker(cluster);
     }
 

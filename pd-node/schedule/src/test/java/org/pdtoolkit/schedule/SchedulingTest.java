@@ -75,8 +75,9 @@ class SchedulingTest {
     }
 
     private static void pass(Scheduling scheduling, FakeStores stores, long millis) {
+        scheduling.cluster().now(scheduling.cluster().now() + millis);
         stores.report(100_000);
-        scheduling.tick(scheduling.cluster().now() + millis, () -> false);
+        scheduling.tick(scheduling.cluster().now(), () -> false);
         stores.executeCommands();
     }
 }

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -73,6 +74,19 @@ public final class CheckReport implements TableView, NamedView {
     public void okIfSilent(String check, String text) {
         if (findings.stream().noneMatch(finding -> finding.check().equals(check))) {
             ok(check, text);
+        }
+    }
+
+    /** Moves the warnings and failures of some checks in front of the check that they affect. */
+    public void listCausesBefore(String symptom, Set<String> causes) {
+        int first = findings.stream().map(Finding::check).toList().indexOf(symptom);
+        if (first >= 0) {
+            findings.subList(first, findings.size())
+                    .sort(
+                            Comparator.comparing(
+                                    one ->
+                                            one.verdict() == Verdict.OK
+                                                    || !causes.contains(one.check())));
         }
     }
 

@@ -11,6 +11,7 @@ import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ProxyFallback;
+import org.pdtoolkit.ctl.model.UnregisteredStores;
 import org.pdtoolkit.ctl.render.Console;
 
 /** Parses and runs a command line, and turns every failure into a message and an exit code. */
@@ -60,7 +61,7 @@ public final class CommandRunner implements Session.Runner {
                         "-f cannot be combined with a command",
                         "omit -f, or move the command into the file");
             }
-            line.action().run(new Invocation(session, start.settings(), line));
+            runAction(line, new Invocation(session, start.settings(), line));
             return ExitCode.OK;
         } catch (CtlException e) {
             return ErrorReport.print(session, words, e);
@@ -113,11 +114,19 @@ public final class CommandRunner implements Session.Runner {
             }
             Settings settings = GlobalOptions.resolve(line, session);
             session.warnOfExposedSecrets(settings.connection());
-            line.action().run(new Invocation(session, settings, line));
+            runAction(line, new Invocation(session, settings, line));
         } catch (CtlException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             throw internalError(e);
+        }
+    }
+
+    private static void runAction(ParsedCommand line, Invocation call) {
+        try {
+            line.action().run(call);
+        } catch (CtlException e) {
+            throw UnregisteredStores.clarify(call::failFastClient, e);
         }
     }
 

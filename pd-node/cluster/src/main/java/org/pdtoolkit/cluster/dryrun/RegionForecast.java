@@ -42,6 +42,7 @@ final class RegionForecast {
                     KeyPath.DR_STATE,
                     KeyPath.STORES,
                     KeyPath.STORE_WEIGHTS,
+                    KeyPath.DOWN_STORES,
                     KeyPath.RULES,
                     KeyPath.RULE_GROUPS);
 

@@ -20,8 +20,8 @@ import org.pdtoolkit.units.GoDuration;
 
 /**
  * Records the changes of stores, by comparing each store with its state at the previous check. The
- * first check of a term records nothing, and a store's silence counts from that check at the
- * earliest.
+ * first check of a term records only new stores, and a store's silence counts from that check at
+ * the earliest.
  */
 final class StoreEvents {
     /** A longer interval between two checks means that this process was stalled. */
@@ -39,6 +39,7 @@ final class StoreEvents {
         StoreInfo info;
         Maintenance maintenance;
         String liveness = UP;
+        boolean joinRecorded;
         long firstSeenAt;
         long silentSince;
 
@@ -78,6 +79,10 @@ final class StoreEvents {
             if (last == null) {
                 last = add(store);
             }
+            // The store that bootstraps the cluster is loaded first, and marked as new later.
+            if (!last.joinRecorded && !store.inherited()) {
+                recordJoin(last);
+            }
             checkMetadata(store.info(), last);
             checkMaintenance(store.maintenance(), last);
             if (!store.removed()) {
@@ -107,9 +112,19 @@ final class StoreEvents {
         first.firstSeenAt = cluster.now();
         seen.put(store.id(), first);
         if (started) {
-            record(Level.INFO, first, "joined", "joined" + describe(first.info), Map.of());
+            recordJoin(first);
+        }
+        if (store.lastHeartbeat() != Store.NEVER
+                && store.stillDown(cluster.settings(), cluster.now())) {
+            first.liveness = DOWN;
+            first.silentSince = store.lastHeartbeat();
         }
         return first;
+    }
+
+    private void recordJoin(Seen store) {
+        store.joinRecorded = true;
+        record(Level.INFO, store, "joined", "joined" + describe(store.info), Map.of());
     }
 
     private static String describe(StoreInfo info) {
@@ -177,6 +192,9 @@ final class StoreEvents {
 
     private void checkLiveness(Store store, Seen last, long downMillis) {
         long now = cluster.now();
+        if (last.liveness.equals(DOWN) && store.stillDown(cluster.settings(), now)) {
+            return;
+        }
         long silent = Math.min(store.silentMillis(now), now - last.firstSeenAt);
         String liveness =
                 silent > downMillis ? DOWN : silent > Store.DISCONNECTED_MILLIS ? DISCONNECTED : UP;

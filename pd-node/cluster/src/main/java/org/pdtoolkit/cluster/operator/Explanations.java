@@ -20,6 +20,7 @@ import org.pdtoolkit.schedule.scheduler.Diagnosis;
 import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
@@ -106,6 +107,7 @@ public final class Explanations {
         if (running == null) {
             findings.addAll(repair.missingTargets(region, next));
         }
+        findings.addAll(MergeDiagnosis.of(state, region));
         findings.addAll(remarks);
         for (Operator operator : next) {
             findings.add(Finding.remark("checkers", "would create: " + summary(operator), 0));
@@ -221,6 +223,17 @@ public final class Explanations {
                                             false));
                 }
             }
+        }
+        StoreAssessment known = state.cluster().assess(store);
+        if (known.is(State.SLOW) && known.leaderObstacle() == null) {
+            String text =
+                    "slow (slow score %d), but not evicted:"
+                            + " evict-slow-store-scheduler evicts one store at a time,"
+                            + " at a score of 100, and only if no other running store is"
+                            + " slow";
+            findings.add(
+                    Finding.remark(
+                            "store state", text.formatted(store.stats().slowScore()), store.id()));
         }
         return findings;
     }

@@ -49,7 +49,9 @@ public record Finding(
         EVICTION,
         MAINTENANCE,
         TARGET_UNHEARD,
-        PREFERRED_STORE;
+        PREFERRED_STORE,
+        STORE_UNREGISTERED,
+        NO_MERGE;
 
         /** Returns the name in the HTTP API, such as {@code no-quorum}. */
         public String text() {

@@ -55,6 +55,7 @@ final class ReasonText {
             case STORE_LOW_SPACE -> "disk usage is above " + setting(Setting.LOW_SPACE_RATIO);
             case STORE_REJECT_LEADER -> leaderRejection(storeId);
             case STORE_NOT_EXISTED -> "the store does not exist";
+            case STORE_UNREGISTERED -> "a store of the region or its neighbor is unregistered";
             case STORE_REMOVED -> "the store has been removed (Tombstone)";
             case STORE_REMOVING -> "the store is being removed (Offline)";
             case STORE_DOWN -> "no store heartbeat within " + setting(Setting.MAX_STORE_DOWN_TIME);

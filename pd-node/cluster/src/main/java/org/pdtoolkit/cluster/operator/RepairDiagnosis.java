@@ -132,7 +132,7 @@ final class RepairDiagnosis {
     Set<Long> lostVoters(Region region) {
         Set<Long> lost = new TreeSet<>(Long::compareUnsigned);
         for (Peer peer : region.peers()) {
-            if (cluster.assess(peer.storeId()).absent() && !peer.isLearner()) {
+            if (cluster.assess(peer.storeId()).stopped() && !peer.isLearner()) {
                 lost.add(peer.storeId());
             }
         }
@@ -164,12 +164,24 @@ final class RepairDiagnosis {
                 .blocks("start " + stores + "; if the data is lost for good, run 'pdctl recover'");
     }
 
-    /** Returns a finding for each peer on a silent store that is not due for replacement yet. */
+    /**
+     * Returns a finding for each peer on a silent or unregistered store that is not due for
+     * replacement yet.
+     */
     List<Finding> silentPeers(Region region) {
         List<Finding> found = new ArrayList<>();
         for (Peer peer : region.peers()) {
             Store store = cluster.stores().get(peer.storeId());
-            if (store != null
+            if (Replicas.awaitsRegistration(cluster, region, peer)) {
+                String name = ReasonText.stores(List.of(peer.storeId()));
+                String text =
+                        "%s is unregistered; its peer stays unless the store is silent for %s"
+                                .formatted(name, texts.setting(Setting.MAX_STORE_DOWN_TIME));
+                found.add(
+                        Finding.of(SOURCE, Cause.STORE_UNREGISTERED, text)
+                                .onStore(peer.storeId())
+                                .blocks("restart " + name + ", so that it registers"));
+            } else if (store != null
                     && store.up()
                     && cluster.assess(store).is(State.SILENT)
                     && !RepairHold.holds(cluster, region, peer)

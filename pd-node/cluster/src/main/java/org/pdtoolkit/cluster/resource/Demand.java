@@ -12,11 +12,16 @@ final class Demand {
 
     private static final double MILLIS_PER_SECOND = 1_000;
 
+    /** The silence after which a client has gone. A running TiDB asks at least every 20 s. */
+    private static final long GONE_MILLIS = 45_000;
+
+    private long periodMillis;
     private long lastMillis = Long.MIN_VALUE;
     private double rate;
     private boolean known;
 
-    void recordRequest(double tokens, long nowMillis) {
+    void recordRequest(double tokens, long period, long nowMillis) {
+        periodMillis = period;
         long before = lastMillis;
         lastMillis = nowMillis;
         if (before == Long.MIN_VALUE || nowMillis <= before) {
@@ -34,6 +39,16 @@ final class Demand {
         if (rate < RATE_MIN) {
             rate = 0;
         }
+    }
+
+    /** Drops the demand and returns true if the client has gone and has missed two requests. */
+    boolean dropIfGone(long nowMillis) {
+        long silence = nowMillis - lastMillis;
+        boolean gone = silence >= GONE_MILLIS && silence / 2 > periodMillis;
+        if (gone) {
+            rate = 0;
+        }
+        return gone;
     }
 
     long lastRequestMillis() {

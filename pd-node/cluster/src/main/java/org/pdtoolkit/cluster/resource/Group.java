@@ -254,7 +254,8 @@ final class Group {
     /**
      * Returns the group's limit and demand, or null if the group has no request unit (RU) settings.
      */
-    synchronized ServiceShares.Usage usage() {
+    synchronized ServiceShares.Usage usage(long nowMillis) {
+        tokens.releaseGoneClients(nowMillis);
         return hasRuSettings(settings)
                 ? new ServiceShares.Usage(settings.getPriority(), tokens.limit(), tokens.demand())
                 : null;

@@ -135,7 +135,7 @@ final class GroupTokens {
             tokens = 0;
             clients.values().forEach(other -> other.tokens = 0);
         }
-        ClientTokens asking = registerRequest(client, wanted, nowMillis);
+        ClientTokens asking = registerRequest(client, wanted, periodMillis, nowMillis);
         share(fresh);
         if (asking == null) {
             return new Grant(0, current().burst(), 0);
@@ -186,8 +186,19 @@ final class GroupTokens {
         return demands.size();
     }
 
-    /** Removes clients that have sent no request for ten minutes. */
+    /** Gives the shares of the clients that have gone to the others. */
+    void releaseGoneClients(long nowMillis) {
+        demands.forEach(
+                (id, demand) -> {
+                    if (demand.dropIfGone(nowMillis)) {
+                        clients.remove(id);
+                    }
+                });
+    }
+
+    /** Releases unused shares, and removes clients that have been silent for ten minutes. */
     void expireClients(long nowMillis) {
+        releaseGoneClients(nowMillis);
         long longAgo = nowMillis - CLIENT_EXPIRY_MILLIS;
         if (demands.values().removeIf(demand -> demand.lastRequestMillis() <= longAgo)) {
             clients.keySet().retainAll(demands.keySet());
@@ -214,9 +225,11 @@ final class GroupTokens {
      * Records a token request and returns the state of the requesting client, or null if the client
      * needs no tokens.
      */
-    private ClientTokens registerRequest(long id, double wanted, long nowMillis) {
+    private ClientTokens registerRequest(
+            long id, double wanted, long periodMillis, long nowMillis) {
         expireClients(nowMillis);
-        demands.computeIfAbsent(id, unknown -> new Demand()).recordRequest(wanted, nowMillis);
+        demands.computeIfAbsent(id, unknown -> new Demand())
+                .recordRequest(wanted, periodMillis, nowMillis);
         if (wanted == 0) {
             clients.remove(id);
             return null;

@@ -379,11 +379,11 @@ public final class ResourceGroups implements LeaderService {
         return now.groups().subMap(new GroupId(keyspace, ""), new GroupId(keyspace + 1, ""));
     }
 
-    private static void share(Map<GroupId, Group> groups, double rate) {
+    private void share(Map<GroupId, Group> groups, double rate) {
         Map<GroupId, ServiceShares.Usage> wishes = new TreeMap<>();
         groups.forEach(
                 (id, group) -> {
-                    ServiceShares.Usage wish = group.usage();
+                    ServiceShares.Usage wish = group.usage(nowMillis());
                     if (wish != null) {
                         wishes.put(id, wish);
                     }

@@ -20,6 +20,7 @@ public final class RecoveredRecords implements RecordReader {
     @Override
     public void read(Set<String> changed, Records records, Scheduling into) {
         into.recovery().unregistered().mayHaveLostRecords(records.get(KeyPath.RECOVERED) != null);
+        into.recovery().unregistered().removedOnPurpose(id -> !mayHaveLost(records, id));
     }
 
     /**

@@ -76,6 +76,7 @@ public final class SchedulingPersister {
                 case FORGET -> StoreRecords.delete(writes, cluster.records(), store.getId());
             }
         }
+        StoreRecords.updateDownMarkers(state.cluster(), cluster.records(), writes);
         if (config != before) {
             writes.put(KeyPath.CONFIG, config.encode());
         }

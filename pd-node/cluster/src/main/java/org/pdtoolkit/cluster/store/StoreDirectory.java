@@ -101,6 +101,11 @@ public final class StoreDirectory {
 
     /** Records a store or region heartbeat that is refused because the store has no record. */
     public void onUnregisteredHeartbeat(long id) {
+        onUnregisteredHeartbeat(id, "");
+    }
+
+    /** Like {@link #onUnregisteredHeartbeat(long)}, with the sender's IP address. */
+    public void onUnregisteredHeartbeat(long id, String source) {
         if (RecoveredRecords.wasDeleted(cluster.records(), id)) {
             return;
         }
@@ -108,7 +113,7 @@ public final class StoreDirectory {
         CompletableFuture<Void> unused =
                 cluster.query(
                         state -> {
-                            state.recovery().unregistered().onHeartbeat(id);
+                            state.recovery().unregistered().onHeartbeat(id, source);
                             return null;
                         });
     }

@@ -17,6 +17,7 @@ import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
+import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery;
@@ -205,7 +206,10 @@ public final class StoreHeartbeats {
         slowStores.removeIf(
                 id -> {
                     Store other = state.cluster().stores().get(id);
-                    return other == null || other.removed() || !slow(other);
+                    return other == null
+                            || other.removed()
+                            || !slow(other)
+                            || StoreFilter.down(state.cluster(), other);
                 });
         if (slowStores.isEmpty()) {
             return List.of();

@@ -100,7 +100,8 @@ public final class StoreQueries {
                     Math.min(
                             (unixNanos.getAsLong() - store.getLastHeartbeat()) / NANOS_PER_MILLI,
                             state.stores().get(store.getId()).silentMillis(state.now()));
-            if (silentMillis > state.settings().millis(Setting.MAX_STORE_DOWN_TIME)) {
+            if (silentMillis > state.settings().millis(Setting.MAX_STORE_DOWN_TIME)
+                    || state.stores().get(store.getId()).stillDown(state.settings(), state.now())) {
                 return "Down";
             }
             if (silentMillis > org.pdtoolkit.schedule.store.Store.DISCONNECTED_MILLIS) {

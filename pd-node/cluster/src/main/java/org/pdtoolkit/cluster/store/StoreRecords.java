@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
@@ -15,6 +16,7 @@ import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
@@ -25,6 +27,9 @@ import org.pdtoolkit.wire.metapb.StoreState;
 public final class StoreRecords implements RecordReader {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /** Keeps the transaction small when a whole zone is down; later checks write the rest. */
+    private static final int MARKER_WRITES_MAX = 32;
 
     private final LongSupplier unixMillis;
 
@@ -39,7 +44,7 @@ public final class StoreRecords implements RecordReader {
 
     @Override
     public List<String> paths() {
-        return List.of(KeyPath.STORES, KeyPath.STORE_WEIGHTS);
+        return List.of(KeyPath.STORES, KeyPath.STORE_WEIGHTS, KeyPath.DOWN_STORES);
     }
 
     /** Adds deletes for a store's record and weights to {@code writes}. */
@@ -54,7 +59,7 @@ public final class StoreRecords implements RecordReader {
     public void validate(String path, Bytes value) {
         if (path.startsWith(KeyPath.STORE_WEIGHTS)) {
             parseWeight(value);
-        } else {
+        } else if (path.startsWith(KeyPath.STORES)) {
             StoreDirectory.decode(path, value);
         }
     }
@@ -97,9 +102,35 @@ public final class StoreRecords implements RecordReader {
         } else {
             store.info(info);
         }
+        store.recordedDown(downMarker(info).equals(records.get(KeyPath.downStorePath(id))));
         store.weights(
                 weight(KeyPath.storeWeightPath(id, true), records, cluster),
                 weight(KeyPath.storeWeightPath(id, false), records, cluster));
+    }
+
+    /** Adds the writes that tell the next PD leader which stores are down. */
+    static void updateDownMarkers(Cluster cluster, Records records, Change.Writes writes) {
+        Set<String> obsolete = new TreeSet<>(records.under(KeyPath.DOWN_STORES).keySet());
+        int budget = MARKER_WRITES_MAX;
+        for (Store store : cluster.stores().all()) {
+            if (!store.removed()
+                    && store.info().lastHeartbeatNanos() > 0
+                    && StoreFilter.down(cluster, store)) {
+                String path = KeyPath.downStorePath(store.id());
+                Bytes marker = downMarker(store.info());
+                obsolete.remove(path);
+                if (budget > 0 && !marker.equals(records.get(path))) {
+                    writes.put(path, marker);
+                    budget--;
+                }
+            }
+        }
+        obsolete.stream().limit(budget).forEach(writes::delete);
+    }
+
+    /** A later stored heartbeat voids the marker, also under a release that does not know it. */
+    private static Bytes downMarker(StoreInfo store) {
+        return Bytes.utf8(Long.toString(store.lastHeartbeatNanos()));
     }
 
     /** Loads a store's persisted metadata. Returns null if it is missing or invalid. */

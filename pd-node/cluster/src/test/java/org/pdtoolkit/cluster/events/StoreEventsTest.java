@@ -108,4 +108,11 @@ class StoreEventsTest {
                 List.of("store 4 is Disconnected: no heartbeat for 1m12s"),
                 pd.texts(EventKind.STORE));
     }
+
+    @Test
+    void theStoreThatBootstrapsTheClusterJoinsOnce() {
+        pd.cluster.stores().get(1).markNew();
+        pd.run(3);
+        assertEquals(List.of("store 1 joined at tikv1"), pd.texts(EventKind.STORE));
+    }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -426,5 +427,51 @@ class ExplanationsTest {
                             .orElseThrow();
             assertTrue(finding.nextStep().contains(advice), finding::toString);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1 2 9", "true, 1 8 9", "true, 1 2 3 9", "true, 1 2 3 9L", "false, 1 2 3 9L"})
+    void aForgottenStoreKeepsItsPeersWhileItSendsHeartbeats(boolean rules, String peers) {
+        set(Setting.ENABLE_PLACEMENT_RULES, rules);
+        forget(8, 9);
+        region(100, peers);
+        assertFalse(patrolRepairs());
+        assertTrue(regionText().contains("restart store 9"), regionText());
+
+        cluster.now(cluster.now() + 31 * MINUTE);
+        cluster.stores().all().forEach(store -> heartbeat(store.id(), ROOMY, 0));
+        assertTrue(patrolRepairs(), "silent for max-store-down-time");
+    }
+
+    private void forget(long... ids) {
+        state.recovery().unregistered().mayHaveLostRecords(true);
+        Arrays.stream(ids).forEach(state.recovery().unregistered()::onHeartbeat);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1 9", "true, 1 9 2", "false, 1 9 2"})
+    void aForgottenStoreDoesNotHoldUpOtherRepairs(boolean rules, String peers) {
+        set(Setting.ENABLE_PLACEMENT_RULES, rules);
+        forget(9);
+        region(100, peers);
+        offline(2);
+        assertTrue(patrolRepairs(), regionText());
+        assertFalse(state.operators().get(100).brief().contains("9"));
+    }
+
+    @Test
+    void anEmptyRegionNamesAllLastingObstaclesToItsMerge() {
+        region(101, "1 2 3");
+        Region empty = cluster.regions().get(100).toBuilder().flow(RegionFlow.ofSize(1, 0)).build();
+        cluster.regions().put(empty);
+        assertFalse(regionText().contains("NO_MERGE"));
+
+        Rule rule =
+                Rule.of("tiflash", "t", Rule.Role.LEARNER, 1)
+                        .withSpan(cluster.regions().get(101).span());
+        cluster.rules(cluster.rules().with(Map.of(rule.key(), rule), Map.of()));
+        set(Setting.MAX_MERGE_REGION_SIZE, 0L);
+        assertTrue(regionText().contains("a placement rule begins or ends"), regionText());
+        assertTrue(regionText().contains("config set max-merge-region-size 54"), regionText());
     }
 }

@@ -145,4 +145,31 @@ class GroupTokensTest {
         assertTrue(sum > 0, "nothing was given");
         assertTrue(sum <= 4 * fillRate * seconds, sum + " in " + seconds + " s of " + fillRate);
     }
+
+    @Test
+    void clientsThatHaveGoneGiveUpTheirShareWithinAMinute() {
+        GroupTokens group = new GroupTokens(new TokenLimit(10_000, 10_000), 0);
+        for (long first : new long[] {1, 4}) {
+            double granted = 0;
+            for (int turn = 0; turn < 12; turn++) {
+                now += 5_000;
+                granted = 0;
+                for (long client = first; client < first + 3; client++) {
+                    granted += group.request(client, 13_500, 5_000, now).tokens();
+                }
+            }
+            assertEquals(8_100, granted / 5, 400);
+        }
+        group.releaseGoneClients(now + 60_000);
+        assertEquals(0, group.demand(), "the keyspace's other groups get the share");
+    }
+
+    @Test
+    void aClientWithALongPeriodKeepsItsDemand() {
+        GroupTokens group = new GroupTokens(new TokenLimit(10_000, 10_000), 0);
+        group.request(CLIENT, 6_000, 60_000, now);
+        group.request(CLIENT, 6_000, 60_000, now + 60_000);
+        group.releaseGoneClients(now + 125_000);
+        assertEquals(100, group.demand());
+    }
 }

@@ -40,10 +40,10 @@ class EvictionFailoverTest {
         ScriptedScheduling member =
                 new ScriptedScheduling(new ConfigRecords(), new SchedulerRecords());
         for (long id = 1; id <= 5; id++) {
-            member.scheduling
-                    .cluster()
-                    .stores()
-                    .put(new Store(StoreInfo.of(id, "s" + id, Map.of())));
+            Store store = new Store(StoreInfo.of(id, "s" + id, Map.of()));
+            store.inherit(0);
+            store.restoreLastHeartbeat(-60_000);
+            member.scheduling.cluster().stores().put(store);
         }
         Change.Writes all = new Change.Writes();
         stored.paths().forEach(path -> all.put(path, stored.get(path)));

@@ -342,4 +342,35 @@ class NewLeaderEvidenceTest {
         values.forEach(writes::put);
         return writes.returning(null).writes();
     }
+
+    /** Returns the state of a leader that starts with this leader's records. */
+    private Cluster nextLeader() {
+        ScriptedScheduling next = new ScriptedScheduling(new StoreRecords(() -> NOW_MILLIS));
+        new StoreRecords()
+                .paths()
+                .forEach(path -> cluster.records().under(path).forEach(next::with));
+        return next.scheduling.cluster();
+    }
+
+    @Test
+    void aDownStoreStaysDownUnderTheNextLeaderUntilItIsHeard() {
+        checkStores(3);
+        assertEquals("not yet heard", nextLeader().assess(4).toString(), "PD itself was stopped");
+        checkStores(180);
+        assertEquals("down, silent", nextLeader().assess(4).toString());
+
+        heartbeat(4, 0, false);
+        assertFalse(state.assess(4).absent());
+        assertEquals("not yet heard", nextLeader().assess(4).toString());
+        checkStores(1);
+        assertNull(cluster.records().get(KeyPath.downStorePath(4)));
+    }
+
+    @Test
+    void aStoreThatNeverRanIsDownAgainOnceItsHeartbeatIsOverdue() {
+        load(store(5));
+        assertEquals("not yet heard", state.assess(5).toString());
+        checkStores(3);
+        assertEquals("down, silent", state.assess(5).toString());
+    }
 }

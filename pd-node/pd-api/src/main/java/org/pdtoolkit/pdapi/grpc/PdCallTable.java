@@ -60,6 +60,16 @@ public final class PdCallTable {
         return addUnary(method, access, UnaryCall.ofMessages(checks, method, access, handler));
     }
 
+    /** Like {@link #unaryAsync}, for a handler that reads {@link CallSource#address}. */
+    public <Q extends Message, A extends Message> PdCallTable unaryWithSource(
+            MethodDescriptor<Q, A> method,
+            Access access,
+            Function<Q, ? extends CompletionStage<A>> handler) {
+        UnaryCall<Q, A> unary = UnaryCall.ofMessages(checks, method, access, handler);
+        return addWithAccess(
+                method, access, CallSource.recorded(ServerCalls.asyncUnaryCall(unary)));
+    }
+
     /**
      * Adds a synchronous region lookup.
      *
@@ -98,7 +108,11 @@ public final class PdCallTable {
 
     private <Q extends Message, A> PdCallTable addUnary(
             MethodDescriptor<Q, A> method, Access access, UnaryCall<Q, A> unary) {
-        ServerCallHandler<Q, A> call = ServerCalls.asyncUnaryCall(unary);
+        return addWithAccess(method, access, ServerCalls.asyncUnaryCall(unary));
+    }
+
+    private <Q, A> PdCallTable addWithAccess(
+            MethodDescriptor<Q, A> method, Access access, ServerCallHandler<Q, A> call) {
         return switch (access) {
             case ANY_MEMBER, LEADER, BOOTSTRAPPED -> add(method, forwarded(method, call));
             case BOOTSTRAPPED_FIRST -> {

@@ -218,6 +218,9 @@ public final class KeyPath {
     /** Path prefix of the stores from before a recovery whose tombstones were deleted after it. */
     public static final String DELETED_STORES = "recovery/deleted_store/";
 
+    /** Path prefix of the stores that are down. The value is the stored last heartbeat. */
+    public static final String DOWN_STORES = "store_down/";
+
     /** The audit and rate limit settings, as JSON. */
     public static final String SERVICE_MIDDLEWARE = "service_middleware";
 
@@ -260,6 +263,11 @@ public final class KeyPath {
     /** Returns the path of a store below {@link #DELETED_STORES}. */
     public static String deletedStorePath(long storeId) {
         return DELETED_STORES + padded(storeId);
+    }
+
+    /** Returns the path of a store below {@link #DOWN_STORES}. */
+    public static String downStorePath(long storeId) {
+        return DOWN_STORES + padded(storeId);
     }
 
     /** Returns the path of a store's maintenance record. */

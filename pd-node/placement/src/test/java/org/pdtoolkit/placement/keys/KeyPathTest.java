@@ -59,6 +59,7 @@ class KeyPathTest {
             RECOVERY_PENDING recovery/pending
             GC_HOLD_RELEASED recovery/gc_hold_released
             DELETED_STORES recovery/deleted_store/
+            DOWN_STORES store_down/
             SERVICE_MIDDLEWARE service_middleware
             AUDIT_HEAD audit/head
             AUDIT_LOG audit/log/

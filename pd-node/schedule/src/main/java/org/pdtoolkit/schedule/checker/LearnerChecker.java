@@ -4,6 +4,7 @@ import java.util.function.Supplier;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.operator.Hazards;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorBuilder;
@@ -30,7 +31,7 @@ final class LearnerChecker {
     /** Returns the operator, or null if no learner can be promoted or removed. */
     Operator check(Region region, DiagnosisListener trail) {
         for (Peer peer : region.peers()) {
-            if (peer.isLearner()) {
+            if (peer.isLearner() && !Replicas.awaitsRegistration(cluster, region, peer)) {
                 Operator operator = promoteOrRemove(region, peer);
                 if (operator != null) {
                     return operator;
@@ -44,12 +45,14 @@ final class LearnerChecker {
     private Operator promoteOrRemove(Region region, Peer learner) {
         long id = learner.storeId();
         Operator promotion =
-                ifSafe(
-                        region,
-                        () ->
-                                OperatorBuilder.of(cluster, region, "promote-learner")
-                                        .promote(id)
-                                        .build());
+                cluster.stores().get(id) == null
+                        ? null
+                        : ifSafe(
+                                region,
+                                () ->
+                                        OperatorBuilder.of(cluster, region, "promote-learner")
+                                                .promote(id)
+                                                .build());
         return promotion != null || !hopeless(cluster.stores().get(id))
                 ? promotion
                 : ifSafe(

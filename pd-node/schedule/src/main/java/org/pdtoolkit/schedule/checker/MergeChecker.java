@@ -6,6 +6,7 @@ import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.MergeEligibility;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
+import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorFactory;
 import org.pdtoolkit.schedule.operator.OperatorKind;
@@ -14,6 +15,7 @@ import org.pdtoolkit.schedule.option.RegionSizes;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -115,6 +117,9 @@ final class MergeChecker {
             if (store != null && store.inMaintenance()) {
                 return Reason.STORE_MAINTENANCE;
             }
+            if (Replicas.awaitsRegistration(cluster, region, peer)) {
+                return Reason.STORE_UNREGISTERED;
+            }
         }
         if (!Replicas.fullyReplicated(cluster, region)) {
             return Reason.REGION_NOT_REPLICATED;
@@ -147,10 +152,9 @@ final class MergeChecker {
             reason = Reason.REGION_RECENTLY_SPLIT;
         } else if (!MergeEligibility.mayMerge(cluster, region, neighbour)) {
             reason = Reason.REGION_BORDER;
-        } else if (movesPeerToRemovingStore(region, neighbour)) {
-            reason = Reason.STORE_REMOVING;
         } else {
-            reason = checkRegionState(neighbour);
+            reason = checkTargetStores(region, neighbour);
+            reason = reason == null ? checkRegionState(neighbour) : reason;
         }
         if (reason != null) {
             trail.onSkipped(NAME, reason, neighbour.id(), 0);
@@ -158,14 +162,25 @@ final class MergeChecker {
         return reason == null ? neighbour : null;
     }
 
-    /** Returns whether the merge would move a peer to a store that is being removed. */
-    private boolean movesPeerToRemovingStore(Region region, Region neighbour) {
+    /** Returns why a store cannot take the peer that the merge would move there, or null. */
+    private Reason checkTargetStores(Region region, Region neighbour) {
         for (Peer peer : neighbour.peers()) {
+            if (region.peerOn(peer.storeId()) != null) {
+                continue;
+            }
             Store store = cluster.stores().get(peer.storeId());
-            if ((store == null || store.removing()) && region.peerOn(peer.storeId()) == null) {
-                return true;
+            Reason reason =
+                    store == null
+                            ? Reason.STORE_UNREGISTERED
+                            : StoreFilter.check(
+                                    cluster, store, StoreFilter.Role.SCATTER_TARGET, Priority.LOW);
+            if (reason != null) {
+                return reason;
+            }
+            if (!MergeEligibility.isEmpty(region) && StoreFilter.lowSpace(cluster, store)) {
+                return Reason.STORE_LOW_SPACE;
             }
         }
-        return false;
+        return null;
     }
 }

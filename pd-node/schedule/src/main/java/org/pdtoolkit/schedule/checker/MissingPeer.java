@@ -10,6 +10,7 @@ import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.RegionFit.RuleFit;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
@@ -36,8 +37,9 @@ public record MissingPeer(
     /** Returns the peers to add or replace: per rule, one additional peer and each replacement. */
     public static List<MissingPeer> of(Cluster cluster, Region region) {
         List<MissingPeer> missing = new ArrayList<>();
-        for (RuleFit served : Replicas.fit(cluster, region).rules()) {
-            if (served.peers().size() < served.rule().count()) {
+        RegionFit fit = Replicas.fit(cluster, region);
+        for (RuleFit served : fit.rules()) {
+            if (Replicas.lacksPeer(cluster, region, fit, served)) {
                 missing.add(search(cluster, region, served, 0));
             }
             for (Peer peer : served.peers()) {

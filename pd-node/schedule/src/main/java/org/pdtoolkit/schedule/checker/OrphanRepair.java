@@ -5,6 +5,7 @@ import java.util.function.Predicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorBuilder;
@@ -26,15 +27,24 @@ final class OrphanRepair {
     private final RegionFit fit;
     private final DiagnosisListener trail;
 
+    /** The orphans, except those that may match a rule once their store has registered. */
+    private final List<Peer> orphans;
+
     OrphanRepair(Cluster cluster, Region region, RegionFit fit, DiagnosisListener trail) {
         this.cluster = cluster;
         this.region = region;
         this.fit = fit;
         this.trail = trail;
+        orphans =
+                fit.orphans().isEmpty()
+                        ? List.of()
+                        : fit.orphans().stream()
+                                .filter(peer -> !Replicas.awaitsRegistration(cluster, region, peer))
+                                .toList();
     }
 
     Operator repair() {
-        List<Peer> orphans = fit.orphans();
+
         if (orphans.isEmpty()) {
             return null;
         }
@@ -133,7 +143,7 @@ final class OrphanRepair {
         if (old.witness()) {
             return null;
         }
-        for (Peer orphan : fit.orphans()) {
+        for (Peer orphan : orphans) {
             if (unhealthy(orphan)
                     || disconnected(orphan)
                     || cluster.stores().get(orphan.storeId()).inMaintenance()
@@ -162,7 +172,7 @@ final class OrphanRepair {
      * does not block the drain.
      */
     private Operator removeLeaving() {
-        for (Peer orphan : fit.orphans()) {
+        for (Peer orphan : orphans) {
             Store store = cluster.stores().get(orphan.storeId());
             if (store != null
                     && !store.up()
@@ -186,13 +196,12 @@ final class OrphanRepair {
      */
     private Operator removeSpare() {
         boolean oneIsHealthy = false;
-        for (Peer orphan : fit.orphans()) {
+        for (Peer orphan : orphans) {
             if (unhealthy(orphan)) {
                 return remove("remove-unhealthy-orphan-peer", orphan);
             }
             if (oneIsHealthy && fit.surplus() > 0) {
-                Peer lost =
-                        fit.orphans().stream().filter(this::disconnected).findFirst().orElse(null);
+                Peer lost = orphans.stream().filter(this::disconnected).findFirst().orElse(null);
                 return remove("remove-orphan-peer", lost == null ? orphan : lost);
             }
             oneIsHealthy = true;
@@ -205,7 +214,7 @@ final class OrphanRepair {
      * shrinks the quorum so that the other peers can be repaired.
      */
     Operator removeDownOrphan() {
-        for (Peer orphan : fit.orphans()) {
+        for (Peer orphan : orphans) {
             Store store = cluster.stores().get(orphan.storeId());
             if (region.down(orphan.id()) != null
                     && (store == null || StoreFilter.down(cluster, store))) {

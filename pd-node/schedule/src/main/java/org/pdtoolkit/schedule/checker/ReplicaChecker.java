@@ -128,6 +128,9 @@ final class ReplicaChecker {
                 return null;
             }
             for (Peer peer : region.peers()) {
+                if (Replicas.awaitsRegistration(cluster, region, peer)) {
+                    continue;
+                }
                 Store store = known(peer);
                 if (store == null) {
                     return null;

@@ -64,7 +64,7 @@ final class RuleRepair {
      * @throws OperatorRefused if the rule needs a repair that is not possible now
      */
     Operator repair(RuleFit served) {
-        if (served.peers().size() < served.rule().count()) {
+        if (Replicas.lacksPeer(cluster, region, fit, served)) {
             return add(served);
         }
         OperatorRefused refused = null;
@@ -90,7 +90,8 @@ final class RuleRepair {
         if (refused != null) {
             throw refused;
         }
-        return improve(served);
+        // The location of a peer on an unregistered store is unknown.
+        return served.peers().size() < served.rule().count() ? null : improve(served);
     }
 
     /**
@@ -181,7 +182,7 @@ final class RuleRepair {
     private Operator addTiFlashLearner() {
         for (RuleFit served : fit.rules()) {
             Rule rule = served.rule();
-            if (served.peers().size() < rule.count()
+            if (Replicas.lacksPeer(cluster, region, fit, served)
                     && rule.role() == Rule.Role.LEARNER
                     && rule.constraints().contains(LabelConstraint.in("engine", "tiflash"))) {
                 StorePicker.Pick pick = picker(rule, asWitness(rule)).toAdd(served.stores());

@@ -42,7 +42,10 @@ record Urgency(Need need, int spare, int live) implements Comparable<Urgency> {
         boolean due = false;
         for (Peer peer : region.peers()) {
             Store store = cluster.stores().get(peer.storeId());
-            due |= store == null || !store.up() || Replicas.lost(cluster, region, peer);
+            due |=
+                    store == null
+                            ? !Replicas.awaitsRegistration(cluster, region, peer)
+                            : !store.up() || Replicas.lost(cluster, region, peer);
             voters += peer.isLearner() ? 0 : 1;
         }
         if (!due && voters >= wantedVoters && region.peers().size() >= wanted) {

@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule.cluster;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.pdtoolkit.schedule.hot.HotPeers;
@@ -40,6 +41,7 @@ public final class Cluster {
     private RegionSizes regionSizes = RegionSizes.DEFAULT;
     private List<KeySpan> reserved = List.of();
     private SiteReplication replication = SiteReplication.MAJORITY;
+    private LongUnaryOperator unregisteredSilence = storeId -> Long.MAX_VALUE;
     private boolean recovering;
     private boolean provisional;
 
@@ -87,7 +89,15 @@ public final class Cluster {
     /** Like {@link #assess(Store)}; a store without a record is unregistered. */
     public StoreAssessment assess(long storeId) {
         Store store = stores.get(storeId);
-        return store == null ? StoreAssessment.unregistered(storeId) : assess(store);
+        return store == null
+                ? StoreAssessment.unregistered(
+                        storeId, settings, unregisteredSilence.applyAsLong(storeId))
+                : assess(store);
+    }
+
+    /** Sets the source of the time for which a store without a record has been silent. */
+    public void unregisteredSilence(LongUnaryOperator millisOfStore) {
+        unregisteredSilence = millisOfStore;
     }
 
     /** Returns the rate limits of the stores. */

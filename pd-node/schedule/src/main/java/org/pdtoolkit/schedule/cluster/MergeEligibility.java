@@ -11,7 +11,20 @@ public final class MergeEligibility {
     private static final String MERGE_OPTION = "merge_option";
     private static final String DENY = "deny";
 
+    /** What keeps two adjacent regions apart. */
+    public enum Boundary {
+        MERGE_DENIED,
+        PLACEMENT_RULE,
+        LABEL_RULE,
+        TABLE
+    }
+
     private MergeEligibility() {}
+
+    /** Returns whether the region holds no data. PD rounds such a region's size up to 1 MiB. */
+    public static boolean isEmpty(Region region) {
+        return region.flow().sizeMib() <= 1;
+    }
 
     /**
      * Returns whether the regions may be merged. Returns false if {@link #adjoin} fails, if a label
@@ -19,11 +32,26 @@ public final class MergeEligibility {
      * off.
      */
     public static boolean mayMerge(Cluster cluster, Region one, Region other) {
-        if (!adjoin(cluster, one, other)
-                || cluster.labels().value(one, MERGE_OPTION).equals(DENY)
-                || cluster.labels().value(other, MERGE_OPTION).equals(DENY)) {
-            return false;
+        return adjoin(cluster, one, other)
+                && !denied(cluster, one, other)
+                && tablesAllow(cluster, one, other);
+    }
+
+    /** Returns what separates a region from the next one, or null if nothing does. */
+    public static Boundary boundary(Cluster cluster, Region left, Region right) {
+        if (denied(cluster, left, right)) {
+            return Boundary.MERGE_DENIED;
         }
+        Boundary rule = ruleBoundary(cluster, new KeySpan(left.startKey(), right.endKey()));
+        return rule != null || tablesAllow(cluster, left, right) ? rule : Boundary.TABLE;
+    }
+
+    private static boolean denied(Cluster cluster, Region one, Region other) {
+        return cluster.labels().value(one, MERGE_OPTION).equals(DENY)
+                || cluster.labels().value(other, MERGE_OPTION).equals(DENY);
+    }
+
+    private static boolean tablesAllow(Cluster cluster, Region one, Region other) {
         return switch (cluster.settings().text(Setting.KEY_TYPE)) {
             case "raw", "txn" -> true;
             default ->
@@ -50,8 +78,15 @@ public final class MergeEligibility {
                 before
                         ? new KeySpan(one.startKey(), other.endKey())
                         : new KeySpan(other.startKey(), one.endKey());
-        boolean ruled = cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
-        return !(ruled && cluster.rules().splits(both)) && !cluster.labels().splits(both);
+        return ruleBoundary(cluster, both) == null;
+    }
+
+    private static Boundary ruleBoundary(Cluster cluster, KeySpan span) {
+        if (cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
+                && cluster.rules().splits(span)) {
+            return Boundary.PLACEMENT_RULE;
+        }
+        return cluster.labels().splits(span) ? Boundary.LABEL_RULE : null;
     }
 
     private static boolean sameTable(Region one, Region other) {

@@ -12,6 +12,8 @@ public enum Reason {
     STORE_LOW_SPACE("StoreLowSpace"),
     STORE_REJECT_LEADER("StoreRejectLeader"),
     STORE_NOT_EXISTED("StoreNotExisted"),
+    /** The store holds a peer, but PD has no record of the store. */
+    STORE_UNREGISTERED("StoreUnregistered"),
     STORE_REMOVED("StoreRemoved"),
     STORE_REMOVING("StoreRemoving"),
     STORE_DOWN("StoreDown"),

@@ -9,6 +9,7 @@ import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 
 /** Checks whether a region has the required replicas. */
 public final class Replicas {
@@ -48,7 +49,47 @@ public final class Replicas {
 
     /** Returns whether the region reports the peer as down, or its store is known not to run. */
     public static boolean failed(Cluster cluster, Region region, Peer peer) {
-        return region.down(peer.id()) != null || cluster.assess(peer.storeId()).absent();
+        return region.down(peer.id()) != null || cluster.assess(peer.storeId()).stopped();
+    }
+
+    /**
+     * Returns whether the peer stays although PD has lost its store's record. It does until the
+     * store has been silent for {@code max-store-down-time}, to this PD leader or to the region's
+     * leader.
+     */
+    public static boolean awaitsRegistration(Cluster cluster, Region region, Peer peer) {
+        if (cluster.stores().get(peer.storeId()) != null) {
+            return false;
+        }
+        StoreAssessment store = cluster.assess(peer.storeId());
+        Region.DownPeer down = region.down(peer.id());
+        long seconds = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME) / 1_000;
+        return store.millisUntilDown() > 0
+                && !(store.stopped() && down != null && down.seconds() > seconds);
+    }
+
+    /**
+     * Returns whether a rule needs another peer. The labels of an unregistered store are unknown,
+     * so a peer that {@link #awaitsRegistration} fills one gap in any rule for its role.
+     */
+    public static boolean lacksPeer(
+            Cluster cluster, Region region, RegionFit fit, RegionFit.RuleFit served) {
+        if (served.peers().size() >= served.rule().count()) {
+            return false;
+        }
+        boolean learner = served.rule().role() == Rule.Role.LEARNER;
+        int gaps =
+                fit.rules().stream()
+                        .filter(other -> (other.rule().role() == Rule.Role.LEARNER) == learner)
+                        .mapToInt(other -> other.rule().count() - other.peers().size())
+                        .sum();
+        return gaps
+                > region.peers().stream()
+                        .filter(
+                                peer ->
+                                        peer.isLearner() == learner
+                                                && awaitsRegistration(cluster, region, peer))
+                        .count();
     }
 
     /**

@@ -84,6 +84,8 @@ public final class StoreFilter {
                 EnumSet.of(State.TOMBSTONE, State.DOWN, State.SILENT, State.UNHEARD)::contains,
                 Limit.LEADER_OUT_PAUSED),
         LEADER_TARGET(State::preventsLeader, Limit.REJECTS_LEADERS),
+        /** The destination of a leader, whatever the store's label properties. */
+        GRANTED_LEADER_TARGET(State::preventsLeader),
         REGION_SOURCE(
                 EnumSet.of(State.MAINTENANCE, State.CATCHING_UP, State.BUSY)::contains,
                 Limit.REMOVE_LIMIT,

@@ -158,12 +158,14 @@ public final class HotPeers {
         return caches.get(traffic).get(regionId, storeId);
     }
 
-    /** Returns the store's peers that have been continuously hot for minutes. */
+    /** Returns the store's peers that have been hot for minutes, and not merged away since. */
     private List<HotPeer> steadyPeers(Traffic traffic, long storeId) {
         // Scale the minimum hot degree by the heartbeats per minute. Reads are reported more often
         // than writes, but must stay hot for the same time.
         long least = degreeMin() * traffic.perMinute();
-        return caches.get(traffic).on(storeId).stream().filter(p -> p.steady(least)).toList();
+        return caches.get(traffic).on(storeId).stream()
+                .filter(p -> p.steady(least) && regions.get(p.regionId()) != null)
+                .toList();
     }
 
     /** Returns the number of cached hot peers of the store. */

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.Spans;
@@ -320,8 +319,7 @@ public final class OperatorController {
     }
 
     private void send(Operator operator, Step step, Region region, boolean reported) {
-        Command.Action action =
-                step.command(region, Feature.JOINT_CONSENSUS.supported(cluster.settings()));
+        Command.Action action = TargetCheck.command(cluster, operator, step, region);
         if (action == null || region.leader() == null) {
             return;
         }

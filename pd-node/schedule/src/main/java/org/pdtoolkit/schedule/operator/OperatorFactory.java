@@ -20,6 +20,9 @@ import org.pdtoolkit.schedule.rule.Rule;
  * method may throw {@link OperatorRefused}.
  */
 public final class OperatorFactory {
+    /** The description of a scatter that a client has requested. */
+    public static final String SCATTER_REGION = "scatter-region";
+
     /** The description of the operator that {@link #leaveJoint} creates. */
     public static final String LEAVE_JOINT_STATE = "leave-joint-state";
 
@@ -253,8 +256,7 @@ public final class OperatorFactory {
      * @param peers all target peers, keyed by store id
      * @param leader the store of the leader, or 0 for a random voter
      * @param lightRemovals whether removed peers are also exempt from store limits
-     * @param kind {@link OperatorKind#ADMIN}, which forces the leader, or {@link
-     *     OperatorKind#SPLIT_SCATTER}
+     * @param kind {@link OperatorKind#ADMIN} or {@link OperatorKind#SPLIT_SCATTER}
      */
     public static Operator scatter(
             Cluster cluster,
@@ -269,9 +271,7 @@ public final class OperatorFactory {
         if (lightRemovals) {
             builder.lightRemovals();
         }
-        if (kind == OperatorKind.ADMIN) {
-            builder.forcedLeader();
-        }
+
         return builder.leader(leader == 0 ? anyVoter(cluster, peers) : leader).kinds(kind).build();
     }
 

@@ -36,13 +36,16 @@ final class StaleOperatorCheck {
         if (current instanceof AddLearner add && closedToPeers(add.peer().storeId())) {
             return CancelReason.STORE_UNAVAILABLE;
         }
-        if (operator.kinds().contains(OperatorKind.ADMIN)) {
+        if (!TargetCheck.chosenByPd(operator)) {
             // Do not cancel an admin operator because of an unreachable store: the administrator
             // may know that the store will return.
             return null;
         }
         if (current instanceof AddLearner add
                 && cluster.assess(add.peer().storeId()).outOfSpace()) {
+            return CancelReason.STORE_UNAVAILABLE;
+        }
+        if (TargetCheck.barred(cluster, operator, current, region)) {
             return CancelReason.STORE_UNAVAILABLE;
         }
         for (Step step :

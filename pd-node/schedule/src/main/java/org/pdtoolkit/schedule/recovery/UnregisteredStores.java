@@ -1,11 +1,13 @@
 package org.pdtoolkit.schedule.recovery;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -33,8 +35,9 @@ public final class UnregisteredStores {
      *
      * @param connected whether the store has sent a heartbeat recently
      * @param peers the number of its peers in the cached regions
+     * @param source the IP address that its heartbeats come from; empty if unknown
      */
-    public record Entry(long id, boolean connected, int peers) {}
+    public record Entry(long id, boolean connected, int peers, String source) {}
 
     private final Cluster cluster;
     private final long electedAt;
@@ -42,6 +45,8 @@ public final class UnregisteredStores {
     /** The time of the last heartbeat by store id; {@link #NEVER} for a peer in a store report. */
     private final Map<Long, Long> heartbeats = new TreeMap<>(Long::compareUnsigned);
 
+    private final Map<Long, String> sources = new HashMap<>();
+    private LongPredicate removed = storeId -> false;
     private boolean recordsLost;
 
     UnregisteredStores(Cluster cluster) {
@@ -63,6 +68,29 @@ public final class UnregisteredStores {
         if (hasRoomFor(storeId)) {
             heartbeats.put(storeId, cluster.now());
         }
+    }
+
+    /** Like {@link #onHeartbeat(long)}, with the sender's IP address if that is not empty. */
+    public void onHeartbeat(long storeId, String source) {
+        onHeartbeat(storeId);
+        if (!source.isEmpty() && heartbeats.containsKey(storeId)) {
+            sources.put(storeId, source);
+        }
+    }
+
+    /** Sets the test for the stores whose missing record is known not to be a lost one. */
+    public void removedOnPurpose(LongPredicate test) {
+        removed = test;
+    }
+
+    /**
+     * Returns how long this PD leader has waited for a heartbeat of a store without a record, or
+     * {@link Long#MAX_VALUE} if PD cannot have lost that record.
+     */
+    public long silentMillis(long storeId) {
+        return recordsLost && !removed.test(storeId)
+                ? cluster.now() - Math.max(electedAt, heartbeats.getOrDefault(storeId, NEVER))
+                : Long.MAX_VALUE;
     }
 
     /** Records a store that holds a peer according to another store's recovery report. */
@@ -93,6 +121,7 @@ public final class UnregisteredStores {
     private void prune() {
         heartbeats.keySet().removeIf(this::isRegistered);
         heartbeats.values().removeIf(at -> !recordsLost && cluster.now() - at > STRAY_MILLIS);
+        sources.keySet().retainAll(heartbeats.keySet());
     }
 
     /** Returns false while the PD leader is too new to have heard from every running store. */
@@ -116,7 +145,12 @@ public final class UnregisteredStores {
         for (long id : ids) {
             long silence = cluster.now() - heartbeats.getOrDefault(id, NEVER);
             int peers = cluster.regions().onStore(id).count();
-            entries.add(new Entry(id, silence <= Store.DISCONNECTED_MILLIS, peers));
+            entries.add(
+                    new Entry(
+                            id,
+                            silence <= Store.DISCONNECTED_MILLIS,
+                            peers,
+                            sources.getOrDefault(id, "")));
         }
         return entries;
     }

@@ -189,7 +189,7 @@ final class BalanceHotRegion implements Scheduler {
         List<StoreLoad> loads = new ArrayList<>();
         for (StoreLoad load : kind.loads(cluster.hot())) {
             Store store = load.store();
-            if (store.silentMillis(cluster.now()) <= Store.UNHEALTHY_MILLIS) {
+            if (!cluster.assess(store).absent()) {
                 boolean pending = changes.containsKey(store.id());
                 Loads rates =
                         smooth
@@ -207,7 +207,7 @@ final class BalanceHotRegion implements Scheduler {
                         // Peers move one after the other anyway, which needs fewer copies.
                         (id, dimension) -> kind.leaders() && history.isSteady(kind, id, dimension),
                         config.count(HotSetting.MAX_PEER_NUMBER));
-        return HotStores.of(question, loads, changes);
+        return HotStores.of(question, loads, changes, new HotReceivers(cluster, kind, loads));
     }
 
     /** A follower's writes do not depend on where the leader is, so they need no cooldown. */

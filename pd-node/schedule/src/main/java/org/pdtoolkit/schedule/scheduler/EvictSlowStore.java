@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -89,8 +90,10 @@ final class EvictSlowStore implements Scheduler {
         } else {
             networks.clear();
         }
-        if (evicted == 0) {
-            evicted = slowDisk();
+        long next = EvictionState.isServing(cluster, evicted) ? 0 : slowDisk();
+        if (next != 0) {
+            evicted = next;
+            healthySince = NEVER;
         } else if (recovered(cluster.stores().get(evicted))) {
             evicted = 0;
             healthySince = NEVER;
@@ -107,8 +110,8 @@ final class EvictSlowStore implements Scheduler {
      */
     private long slowDisk() {
         List<Store> slow =
-                cluster.stores().all().stream()
-                        .filter(store -> store.up() && cluster.assess(store).is(State.SLOW))
+                EvictionState.serving(cluster).stream()
+                        .filter(store -> cluster.assess(store).is(State.SLOW))
                         .toList();
         return slow.size() == 1 && slow.get(0).stats().slowScore() >= EVICT_SCORE
                 ? slow.get(0).id()
@@ -116,7 +119,7 @@ final class EvictSlowStore implements Scheduler {
     }
 
     private boolean recovered(Store store) {
-        if (store == null || store.removed()) {
+        if (store == null || store.removed() || StoreFilter.down(cluster, store)) {
             return true;
         }
         if (!EvictionState.reported(store) || store.stats().slowScore() > HEALTHY_SCORE) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
@@ -69,6 +70,9 @@ final class EvictSlowTrend implements Scheduler {
     @Override
     public List<Operator> schedule(DiagnosisListener trail) {
         state.beginRound();
+        if (evicted != 0 && !EvictionState.isServing(cluster, evicted) && slowest() != 0) {
+            evicted = 0;
+        }
         if (evicted == 0) {
             poll();
         } else if (recovered(cluster.stores().get(evicted))) {
@@ -84,7 +88,8 @@ final class EvictSlowTrend implements Scheduler {
         if (suspect == 0) {
             suspect = slowest();
             seenAt = suspect == 0 ? seenAt : cluster.now();
-        } else if (keepsUp(cluster.stores().get(suspect))) {
+        } else if (!EvictionState.isServing(cluster, suspect)
+                || keepsUp(cluster.stores().get(suspect))) {
             suspect = 0;
         }
         if (suspect != 0 && updatedStoreCount() >= half()) {
@@ -104,7 +109,7 @@ final class EvictSlowTrend implements Scheduler {
                 up.stream()
                         .filter(store -> trend(store).latencyRising() && throughputFalling(store))
                         .toList();
-        int all = cluster.stores().all().size();
+        int all = up.size();
         double part =
                 cluster.settings()
                         .ratio(Setting.SLOW_STORE_EVICTING_AFFECTED_STORE_RATIO_THRESHOLD);
@@ -128,24 +133,20 @@ final class EvictSlowTrend implements Scheduler {
     }
 
     private List<Store> up() {
-        return cluster.stores().all().stream().filter(Store::up).toList();
+        return EvictionState.serving(cluster);
     }
 
     private int half() {
-        return (cluster.stores().all().size() + 1) / 2;
+        return (up().size() + 1) / 2;
     }
 
     /**
      * Returns the number of stores that have sent a heartbeat since the slow store was detected.
-     * The suspected store and stores that are not up always count.
+     * The suspected store always counts.
      */
     private long updatedStoreCount() {
-        return cluster.stores().all().stream()
-                .filter(
-                        store ->
-                                !store.up()
-                                        || store.id() == suspect
-                                        || store.lastHeartbeat() >= seenAt)
+        return up().stream()
+                .filter(store -> store.id() == suspect || store.lastHeartbeat() >= seenAt)
                 .count();
     }
 
@@ -162,6 +163,7 @@ final class EvictSlowTrend implements Scheduler {
         boolean longAgo = cluster.now() - seenAt >= recoverySeconds * 1_000;
         return store == null
                 || store.removed()
+                || StoreFilter.down(cluster, store)
                 || (longAgo && EvictionState.reported(store) && keepsUp(store));
     }
 

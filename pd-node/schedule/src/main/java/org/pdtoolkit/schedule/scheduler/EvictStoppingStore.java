@@ -49,12 +49,12 @@ final class EvictStoppingStore implements Scheduler {
     @Override
     public List<Operator> schedule(DiagnosisListener trail) {
         state.beginRound();
-        if (evicted == 0) {
-            List<Store> stopping =
-                    cluster.stores().all().stream()
-                            .filter(store -> store.up() && store.stats().stopping())
-                            .toList();
-            evicted = stopping.size() == 1 ? stopping.get(0).id() : 0;
+        List<Store> stopping =
+                EvictionState.serving(cluster).stream()
+                        .filter(store -> store.stats().stopping())
+                        .toList();
+        if (stopping.size() == 1 && !EvictionState.isServing(cluster, evicted)) {
+            evicted = stopping.get(0).id();
         } else {
             Store store = cluster.stores().get(evicted);
             boolean back =

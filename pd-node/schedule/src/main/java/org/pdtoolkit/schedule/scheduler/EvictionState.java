@@ -1,6 +1,10 @@
 package org.pdtoolkit.schedule.scheduler;
 
+import java.util.List;
+import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
@@ -43,6 +47,21 @@ final class EvictionState {
 
     void beginRound() {
         running = true;
+    }
+
+    /**
+     * Returns the stores that run and are meant to lead. The last heartbeat of any other store is
+     * outdated or irrelevant, and must not keep a scheduler from evicting one of these.
+     */
+    static List<Store> serving(Cluster cluster) {
+        return cluster.stores().all().stream()
+                .filter(store -> isServing(cluster, store.id()))
+                .toList();
+    }
+
+    static boolean isServing(Cluster cluster, long storeId) {
+        StoreAssessment store = cluster.assess(storeId);
+        return !store.absent() && !store.is(State.LEAVING) && !store.is(State.MAINTENANCE);
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.operator.OperatorFactory;
@@ -18,7 +19,7 @@ import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Forces leaders onto the configured stores, overriding the usual restrictions. */
+/** Forces leaders onto the configured stores, overriding rules and label properties. */
 final class GrantLeader implements Scheduler {
     private final Cluster cluster;
     private final OperatorController operators;
@@ -64,6 +65,19 @@ final class GrantLeader implements Scheduler {
                         regions.noOperator(Priority.HIGH),
                         this::ledElsewhere);
         if (region == null) {
+            return;
+        }
+        Store store = cluster.stores().get(storeId);
+        Reason reason =
+                store == null
+                        ? Reason.STORE_NOT_EXISTED
+                        : StoreFilter.check(
+                                cluster,
+                                store,
+                                StoreFilter.Role.GRANTED_LEADER_TARGET,
+                                Priority.HIGH);
+        if (reason != null) {
+            skips.target(region.id(), storeId, reason);
             return;
         }
         try {

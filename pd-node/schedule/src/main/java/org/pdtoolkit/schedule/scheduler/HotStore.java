@@ -16,7 +16,7 @@ import org.pdtoolkit.schedule.store.Store;
  * @param steady tests whether to rely on {@code current} being the mean of a steady load
  * @param hotPeers the current number of hot peers
  * @param pendingPeers the net number of hot peers moving in or out
- * @param average the average load of the stores with the same engine
+ * @param average the average load of the stores of the same engine that share the load
  * @param deviation the standard deviation of those loads, relative to the average
  */
 record HotStore(

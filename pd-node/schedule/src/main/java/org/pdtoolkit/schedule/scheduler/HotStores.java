@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.pdtoolkit.schedule.hot.Dimension;
 import org.pdtoolkit.schedule.hot.HotPeer;
 import org.pdtoolkit.schedule.hot.Loads;
@@ -38,20 +39,38 @@ final class HotStores {
      * @param changes the load changes that heartbeats do not reflect yet, keyed by store id
      */
     static List<HotStore> of(
-            Parameters question, List<StoreLoad> loads, Map<Long, Pending> changes) {
+            Parameters question,
+            List<StoreLoad> loads,
+            Map<Long, Pending> changes,
+            HotReceivers receivers) {
         List<HotStore> stores = new ArrayList<>();
         // TiFlash and TiKV loads differ, so compare each store only with stores of the same engine.
         for (boolean tiflash : new boolean[] {false, true}) {
             List<StoreLoad> alike =
                     loads.stream().filter(l -> l.store().info().tiflash() == tiflash).toList();
-            Loads average = average(alike);
-            Loads deviation = deviation(alike, average);
+            List<StoreLoad> counted = counted(alike, receivers);
+            Loads average = average(counted);
+            Loads deviation = deviation(counted, average);
             for (StoreLoad load : alike) {
                 Pending change = changes.getOrDefault(load.store().id(), Pending.NONE);
                 stores.add(store(question, load, change, average, deviation));
             }
         }
         return stores;
+    }
+
+    /** Returns the stores that can take load, and those that have load to give to them. */
+    private static List<StoreLoad> counted(List<StoreLoad> loads, HotReceivers receivers) {
+        Map<Boolean, List<StoreLoad>> receives =
+                loads.stream().collect(Collectors.partitioningBy(receivers::includes));
+        List<StoreLoad> counted = new ArrayList<>(receives.get(true));
+        Loads level = average(counted);
+        for (StoreLoad load : receives.get(false)) {
+            if (!load.peers().isEmpty() && !load.rates().max(level).equals(level)) {
+                counted.add(load);
+            }
+        }
+        return counted;
     }
 
     private static Loads average(List<StoreLoad> loads) {

@@ -34,7 +34,7 @@ import org.pdtoolkit.schedule.store.Store;
  * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class RegionScatterer {
-    static final String DESCRIPTION = "scatter-region";
+    static final String DESCRIPTION = OperatorFactory.SCATTER_REGION;
 
     /** The key in {@link Operator#info()} that holds the scatter group name. */
     static final String GROUP = "group";
@@ -204,10 +204,21 @@ public final class RegionScatterer {
 
         void choose() {
             Store led = cluster.stores().get(region.leader().storeId());
-            boolean leaderStays = onlyIfEvener && !isLeaderSource(led);
+            choose(onlyIfEvener && !isLeaderSource(led));
+            if (leader == 0) {
+                // None of the chosen stores takes leaders, so scatter only the followers.
+                peers.clear();
+                closed.clear();
+                mayLead.clear();
+                choose(true);
+            }
+        }
+
+        private void choose(boolean leaderStays) {
+            long led = region.leader().storeId();
             if (leaderStays) {
-                peers.put(led.id(), region.leader());
-                closed.add(led.id());
+                peers.put(led, region.leader());
+                closed.add(led);
             }
             for (Peer peer : region.peers()) {
                 Store store = cluster.stores().get(peer.storeId());
@@ -220,7 +231,7 @@ public final class RegionScatterer {
                     mayLead.add(place);
                 }
             }
-            leader = leaderStays ? led.id() : chooseLeader();
+            leader = leaderStays ? led : chooseLeader();
         }
 
         private boolean isLeaderSource(Store store) {
@@ -277,28 +288,26 @@ public final class RegionScatterer {
         }
 
         private boolean isTarget(Store store) {
-            return StoreFilter.check(cluster, store, Role.SCATTER_TARGET, Priority.HIGH) == null;
+            return StoreFilter.check(cluster, store, Role.SCATTER_TARGET, Priority.HIGH) == null
+                    && !StoreFilter.lowSpace(cluster, store);
         }
 
         /**
          * Returns the eligible store with the fewest leaders of the group. Ties go to the current
-         * leader's store.
+         * leader's store. Returns 0 if no store takes the leader.
          */
         private long chooseLeader() {
             long now = region.leader().storeId();
             Comparator<Long> fewest = Comparator.comparingInt(counts::leaders);
             long best =
                     mayLead.stream()
-                            .filter(store -> !onlyIfEvener || store == now || isLeaderTarget(store))
+                            .filter(
+                                    store ->
+                                            (onlyIfEvener && store == now) || isLeaderTarget(store))
                             .min(fewest.thenComparing(store -> store != now))
-                            .orElseThrow(this::leaderless);
+                            .orElse(mayLead.contains(now) ? now : 0);
             boolean evener = counts.leaders(now) > counts.leaders(best) + 1;
             return onlyIfEvener && !evener && mayLead.contains(now) ? now : best;
-        }
-
-        private OperatorRefused leaderless() {
-            listener.ended(ScatterOutcome.LEADERLESS);
-            return refused(region, "has no store that can hold its leader");
         }
 
         private boolean isLeaderTarget(long storeId) {

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -55,6 +56,9 @@ final class SlowNetworkDetector {
     private final List<Long> paused = new ArrayList<>();
     private final List<Long> evicted = new ArrayList<>();
 
+    /** The stores that did not run at the last update. */
+    private final Set<Long> absent = new HashSet<>();
+
     /** The stores on which {@link #mark} has paused incoming leaders. */
     private List<Store> marked = List.of();
 
@@ -97,12 +101,16 @@ final class SlowNetworkDetector {
      * @param recoveryMillis how long a store must be healthy before it receives leaders again
      */
     void update(long recoveryMillis) {
+        absent.clear();
+        cluster.stores().all().stream()
+                .filter(store -> cluster.assess(store).absent())
+                .forEach(store -> absent.add(store.id()));
         Set.copyOf(slow.keySet()).forEach(id -> updateStore(id, recoveryMillis));
         if (paused.isEmpty() && !slow.isEmpty()) {
             paused.add(slow.firstKey());
         }
         Map<Long, Set<Long>> broken = brokenLinks();
-        for (Store store : cluster.stores().all()) {
+        for (Store store : EvictionState.serving(cluster)) {
             if (broken.containsKey(store.id()) && isAtFault(store, broken.get(store.id()))) {
                 slow.put(store.id(), new Slow());
                 if (paused.isEmpty()) {
@@ -114,7 +122,8 @@ final class SlowNetworkDetector {
 
     private void updateStore(long storeId, long recoveryMillis) {
         Store store = cluster.stores().get(storeId);
-        if (store == null || !store.up()) {
+        boolean blocksOthers = slow.size() > 1 && !EvictionState.isServing(cluster, storeId);
+        if (store == null || !store.up() || StoreFilter.down(cluster, store) || blocksOthers) {
             removeStore(storeId);
             return;
         }
@@ -151,17 +160,17 @@ final class SlowNetworkDetector {
         paused.removeIf(id -> id == storeId);
     }
 
-    /** Returns the scores of the store's links, excluding links to known slow stores. */
+    /** Returns the scores of the store's links, excluding links to slow and absent stores. */
     private Map<Long, Long> linkScores(Store store) {
         Map<Long, Long> ways = new HashMap<>(store.stats().networkSlowScores());
-        ways.keySet().removeAll(slow.keySet());
+        ways.keySet().removeIf(id -> slow.containsKey(id) || absent.contains(id));
         return ways;
     }
 
     /** Maps each store that has a broken link to the stores at the other ends. */
     private Map<Long, Set<Long>> brokenLinks() {
         Map<Long, Set<Long>> broken = new HashMap<>();
-        for (Store store : cluster.stores().all()) {
+        for (Store store : EvictionState.serving(cluster)) {
             Map<Long, Long> ways = linkScores(store);
             if (slow.containsKey(store.id()) || ways.size() < UNSTEADY_LINKS) {
                 continue;
@@ -186,7 +195,14 @@ final class SlowNetworkDetector {
         if (slow.containsKey(store.id()) || ways.size() < LINKS_MIN) {
             return false;
         }
-        if (broken.size() >= cluster.stores().all().size() - 1 - slow.size()) {
+        long running =
+                cluster.stores().all().stream()
+                        .filter(
+                                other ->
+                                        !absent.contains(other.id())
+                                                && !slow.containsKey(other.id()))
+                        .count();
+        if (broken.size() >= running - 1) {
             return true;
         }
         long unsteady =

@@ -1,6 +1,7 @@
 package org.pdtoolkit.schedule.store;
 
 import java.util.Objects;
+import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
@@ -46,6 +47,7 @@ public final class Store {
     private long inheritedAt = NEVER;
 
     private boolean hasHeartbeatInTerm;
+    private boolean recordedDown;
 
     /** Whether the store has registered a new process, which has sent no heartbeat yet. */
     private boolean restarted;
@@ -161,6 +163,26 @@ public final class Store {
         return inheritedAt != NEVER;
     }
 
+    /** Sets whether a PD leader has persisted that the store is down. */
+    public void recordedDown(boolean down) {
+        recordedDown = down;
+    }
+
+    /**
+     * Returns whether the store was down under an earlier PD leader and has not been heard since.
+     * An old heartbeat alone does not show that, because PD itself may have been stopped.
+     */
+    public boolean stillDown(Settings settings, long now) {
+        if (hasHeartbeatInTerm || !inherited()) {
+            return false;
+        }
+        // A store is down from its registration to its first heartbeat, which may be under way.
+        return lastHeartbeat == NEVER
+                ? silent(now)
+                : recordedDown
+                        && heartbeatAgeMillis(now) > settings.millis(Setting.MAX_STORE_DOWN_TIME);
+    }
+
     /**
      * Returns a moving average of the free space, which hides spikes such as those from compaction.
      */
@@ -227,6 +249,7 @@ public final class Store {
                                         ? Long.MAX_VALUE
                                         : unixMillis - info.startSeconds() * 1_000)
                         .slowScore(stats.slowScore())
+                        .state(State.DOWN, stillDown(settings, now))
                         .state(State.SLOW, evictedByTrend)
                         .state(State.CATCHING_UP, restarted)
                         .state(State.STOPPING, stats.stopping())

@@ -147,8 +147,13 @@ public final class StoreAssessment {
 
     /** Returns the assessment of a store of which PD has no record. */
     public static StoreAssessment unregistered(long id) {
+        return unregistered(id, Settings.DEFAULTS, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #unregistered(long)}, for a store that may be running. */
+    public static StoreAssessment unregistered(long id, Settings settings, long silentMillis) {
         StoreInfo info = StoreInfo.of(id, "", Map.of());
-        Builder facts = builder(info, Settings.DEFAULTS).silentMillis(Long.MAX_VALUE);
+        Builder facts = builder(info, settings).silentMillis(silentMillis);
         return new StoreAssessment(facts.build(), bit(State.UNREGISTERED));
     }
 
@@ -188,9 +193,14 @@ public final class StoreAssessment {
         return new StoreAssessment(this, states & ~bit(state));
     }
 
-    /** Returns whether the store is known not to run: silent, a tombstone or unregistered. */
+    /** Returns whether PD cannot use the store: it is silent, a tombstone or unregistered. */
     public boolean absent() {
         return (states & ABSENT) != 0;
+    }
+
+    /** Like {@link #absent}, but false for an unregistered store that sends heartbeats. */
+    public boolean stopped() {
+        return is(State.UNREGISTERED) ? silentMillis > Store.DISCONNECTED_MILLIS : absent();
     }
 
     /** Returns whether this PD leader knows that the store runs. */
@@ -250,7 +260,7 @@ public final class StoreAssessment {
 
     /** Returns how long a silent store has until it is down. */
     public long millisUntilDown() {
-        return Math.max(0, downMillis - silentMillis);
+        return is(State.DOWN) ? 0 : Math.max(0, downMillis - silentMillis);
     }
 
     /**
@@ -361,7 +371,8 @@ public final class StoreAssessment {
         }
 
         private int states() {
-            boolean silent = silentMillis > Store.DISCONNECTED_MILLIS;
+            boolean silent =
+                    silentMillis > Store.DISCONNECTED_MILLIS || (stated & bit(State.DOWN)) != 0;
             boolean starting = uptimeMillis <= CATCH_UP_MILLIS + HEARTBEAT_MILLIS;
             return stated
                     | when(State.TOMBSTONE, info.state() == NodeState.REMOVED)

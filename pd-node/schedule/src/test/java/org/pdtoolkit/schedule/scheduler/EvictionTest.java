@@ -310,6 +310,7 @@ class EvictionTest {
                 Map.of("enable-network-slow-store", true, "recovery-duration", 0L);
         Scheduler scheduler = evictSlow(crowd, config);
         for (int heartbeats = 0; heartbeats < 8; heartbeats++) {
+            List.of(2L, 3L, 4L).forEach(id -> crowd.state(id, "up"));
             slow(crowd, 1, 100, ways);
             scheduler.schedule(DiagnosisListener.SILENT);
             crowd.cluster.now(crowd.cluster.now() + 10_000);
@@ -345,5 +346,43 @@ class EvictionTest {
                 11L,
                 Problem.INVALID,
                 "batch is invalid, it should be in [1, 10]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, disconnected",
+        "false, down",
+        "false, removing",
+        "true, disconnected",
+        "true, down"
+    })
+    void aStoreThatTakesNoPartDoesNotBlockTheNextEviction(boolean stopping, String state) {
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0, 0);
+        crowd.put(Fixture.region(1, "a", "b", "{2*,3}"), 10);
+        Scheduler scheduler =
+                stopping
+                        ? started(new EvictStoppingStore(crowd.cluster, crowd.operators, Map.of()))
+                        : evictSlow(crowd, Map.of());
+        crowd.store(1).heartbeat(stats(100, Map.of(), stopping), crowd.cluster.now());
+        crowd.rounds(scheduler);
+        crowd.store(2).heartbeat(stats(100, Map.of(), stopping), crowd.cluster.now());
+        assertEquals("none", crowd.first(scheduler));
+
+        crowd.state(1, state);
+        assertEquals("TL2>3", crowd.first(scheduler));
+    }
+
+    @Test
+    void aDeadStoreDoesNotBlockTheEvictionByTrend() {
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0, 0, 0);
+        Scheduler scheduler = started(new EvictSlowTrend(crowd.cluster, crowd.operators, Map.of()));
+        trends(crowd, "900+- 100- 100- 100-");
+        crowd.rounds(scheduler);
+        assertTrue(crowd.store(1).evictedByTrend());
+
+        trends(crowd, "900+- 900+- 100- 100-");
+        crowd.state(1, "disconnected");
+        crowd.rounds(scheduler);
+        assertTrue(crowd.store(2).evictedByTrend());
     }
 }

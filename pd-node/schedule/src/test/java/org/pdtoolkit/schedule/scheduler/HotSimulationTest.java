@@ -13,12 +13,20 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.rule.LabelConstraint;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.RuleSet;
+import org.pdtoolkit.schedule.store.Maintenance;
+import org.pdtoolkit.schedule.store.NodeState;
+import org.pdtoolkit.schedule.store.Store;
 
 /**
  * Simulates eight stores with 400 regions that execute commands immediately, with only the hot
@@ -157,5 +165,34 @@ class HotSimulationTest {
         run(2 * HOUR);
         print("even for two hours");
         assertEquals(0, stores.commands());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rule", "reserved", "maintenance", "evicted", "offline"})
+    void idleStoresThatTakeNoLoadDoNotStopBalancing(String cause) {
+        Rule rule =
+                RuleSet.defaultRule(cluster.settings())
+                        .withConstraints(LabelConstraint.in("zone", "east"));
+        cluster.rules(cluster.rules().with(Map.of(rule.key(), rule), Map.of()));
+        for (long id = 1; id <= 2 * STORES; id++) {
+            Store store = Fixture.store(cluster, id, Map.of("zone", "east"));
+            switch (id <= STORES ? "" : cause) {
+                case "rule" -> Fixture.store(cluster, id, Map.of("zone", "west"));
+                case "reserved" ->
+                        Fixture.store(
+                                cluster, id, Map.of("zone", "east", "specialUse", "reserved"));
+                case "maintenance" -> store.maintenance(new Maintenance(0, Long.MAX_VALUE, "", 0));
+                case "evicted" -> store.pauseLeaderIn();
+                case "offline" -> store.info(store.info().withState(NodeState.REMOVING));
+                default -> {}
+            }
+        }
+        for (long id = 1; id <= 18 * STORES; id++) {
+            if (id <= 6 * STORES || id % STORES == 1) {
+                load.reads.put(id, loads(4));
+            }
+        }
+        run(HOUR / 3);
+        assertTrue(readExcess() < 0.3, "excess " + readExcess());
     }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
@@ -35,6 +36,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.scheduler.ScatterListener.ScatterOutcome;
+import org.pdtoolkit.schedule.store.Maintenance;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -341,5 +343,37 @@ class ScatterTest {
         assertTrue(request.work());
         assertEquals(100, request.percentage());
         assertEquals(List.of(1L, 8L), request.newRegions());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"maintenance", "evicted", "slow", "busy", "disconnected", "removing"})
+    void storesThatTakeNoLeadersGetNone(String state) {
+        for (long id = 3; id <= 6; id++) {
+            switch (state) {
+                case "maintenance" ->
+                        crowd.store(id).maintenance(new Maintenance(0, Long.MAX_VALUE, "", 0));
+                case "evicted" -> crowd.store(id).pauseLeaderIn();
+                case "slow" -> crowd.store(id).evictedAsSlow(true);
+                default -> crowd.state(id, state);
+            }
+        }
+        List<Long> ids = LongStream.rangeClosed(1, 30).boxed().toList();
+        ids.forEach(id -> region(id, "{1*,2,3}"));
+        ScatterRequest request = new ScatterRequest(crowd.cluster, scatter, ids, "table", 5, true);
+        assertTrue(request.work());
+        stores.executeCommands();
+
+        assertEquals(Map.of(), request.failures());
+        assertEquals(30, count(1, Part.LEADER) + count(2, Part.LEADER));
+        assertTrue(count(2, Part.LEADER) >= 5);
+    }
+
+    @Test
+    void aRunningScatterGivesNoLeaderToAStoreThatIsEvictedMeanwhile() {
+        scatter.scatter(region(1, "{1*,2,3}"), "g", true);
+        assertTrue(scatter.start(scatter.scatter(region(2, "{1*,2,3}"), "g", true)));
+        crowd.store(4).pauseLeaderIn();
+        stores.executeCommands();
+        assertEquals(0, count(4, Part.LEADER));
     }
 }

@@ -19,6 +19,9 @@ enum PlantedBug {
             "went back",
             patch("region/RegionIndex.java", "oldTerm || epoch.behind(known.epoch())", "false"),
             patch("region/RegionIndex.java", "other.epoch().version(), epoch.version()", "0, 0")),
+    TARGETS_ARE_CHECKED_ONCE(
+            "goes to store",
+            patch("operator/TargetCheck.java", "return chosenByPd(operator);", "return false;")),
     SURPLUS_PEERS_STAY(
             "never converges", patch("checker/OrphanRepair.java", "if (well) {", "if (false) {")),
     STORES_ARE_NEVER_EMPTIED(

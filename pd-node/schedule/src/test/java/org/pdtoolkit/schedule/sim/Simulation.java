@@ -19,6 +19,8 @@ import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.scheduler.ScatterRequest;
+import org.pdtoolkit.schedule.store.Maintenance;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
@@ -35,7 +37,8 @@ import org.pdtoolkit.schedule.store.StoreStats;
  * PD must stop sending commands.
  *
  * <p>Invariants: no command makes a region lose its quorum, and PD's view of a region never moves
- * backward while the PD leader stays the same.
+ * backward while the PD leader stays the same. No command gives a leader or a peer to a store that
+ * may take none; for that, odd seeds also scatter regions, evict leaders and begin maintenance.
  */
 final class Simulation {
     private static final long STEP_MILLIS = 500;
@@ -61,9 +64,14 @@ final class Simulation {
     private final Settings settings;
     private final Map<Long, StoreInfo> stores = new TreeMap<>();
     private final Set<Long> full = new HashSet<>();
+    private final List<Command> commands = new ArrayList<>();
     private final List<Message> messages = new ArrayList<>();
     private final Map<Long, Long> reportedAt = new HashMap<>();
     private final Map<Long, Epoch> known = new HashMap<>();
+
+    /** Chooses the requests of administrators and clients; null in a run without them. */
+    private final SplittableRandom requests;
+
     private Scheduling pd;
     private long ids = 1_000;
     private long now = 1_000_000;
@@ -72,6 +80,7 @@ final class Simulation {
 
     private Simulation(long seed) {
         random = new SplittableRandom(seed);
+        requests = seed % 2 == 0 ? null : new SplittableRandom(~seed);
         world = new SimWorld(random, () -> ++ids);
         int zones = random.nextBoolean() ? 3 : 1;
         int count = 4 + random.nextInt(4);
@@ -109,11 +118,15 @@ final class Simulation {
         long trouble = now + TROUBLE_MILLIS;
         while (violation == null && now < trouble) {
             makeTrouble();
+            if (requests != null) {
+                makeRequests();
+            }
             step(true);
         }
         world.dead.clear();
         full.clear();
         lastCommand = now;
+        liftRestrictions();
         long end = now + PATIENCE_MILLIS;
         while (violation == null && (now - lastCommand < QUIET_MILLIS || unsettled() != null)) {
             if (now > end) {
@@ -135,6 +148,7 @@ final class Simulation {
         regions.forEach(
                 region -> cluster.regions().put(region.toBuilder().reported(false).build()));
         pd = new Scheduling(cluster);
+        commands.clear();
         known.clear();
         reportedAt.clear();
     }
@@ -172,6 +186,42 @@ final class Simulation {
         }
     }
 
+    private void makeRequests() {
+        Cluster cluster = pd.cluster();
+        if (requests.nextInt(120) == 0) {
+            liftRestrictions();
+            Store store = cluster.stores().get(1 + requests.nextLong(stores.size()));
+            if (requests.nextBoolean()) {
+                store.pauseLeaderIn();
+            } else {
+                pd.maintenance()
+                        .set(store.id(), new Maintenance(now, now + TROUBLE_MILLIS, "admin", 0));
+            }
+        }
+        if (requests.nextInt(30) == 0 && cluster.regions().size() > 0) {
+            List<Region> regions = cluster.regions().scan(KeySpan.ALL, 0);
+            long id = regions.get(requests.nextInt(regions.size())).id();
+            new ScatterRequest(cluster, pd.scatter(), List.of(id), "restore", 0, true).work();
+        }
+        collectCommands();
+    }
+
+    private void liftRestrictions() {
+        for (Store store : pd.cluster().stores().all()) {
+            store.resumeLeaderIn();
+            pd.maintenance().set(store.id(), null);
+        }
+    }
+
+    /** Checks PD's new commands, before the state of a store can change again. */
+    private void collectCommands() {
+        for (Command command : pd.takeCommands()) {
+            String wrong = TargetInvariant.violation(pd.cluster(), command);
+            violation = violation == null ? wrong : violation;
+            commands.add(command);
+        }
+    }
+
     private SimulatedRegion anyRegion() {
         List<SimulatedRegion> all = List.copyOf(world.regions.values());
         return all.get(random.nextInt(all.size()));
@@ -206,10 +256,12 @@ final class Simulation {
         }
         // Simulate a slow machine every few ticks.
         pd.tick(now, () -> now / STEP_MILLIS % SLOW_STEPS == 0);
-        for (Command command : pd.takeCommands()) {
+        collectCommands();
+        for (Command command : commands) {
             lastCommand = now;
             send(trouble, () -> obey(command));
         }
+        commands.clear();
         deliver();
     }
 
@@ -238,6 +290,7 @@ final class Simulation {
 
     private void take(Region report) {
         RegionChange change = pd.regionHeartbeat(report);
+        collectCommands();
         if (change.refused()) {
             return;
         }

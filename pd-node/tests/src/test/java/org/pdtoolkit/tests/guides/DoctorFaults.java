@@ -294,11 +294,12 @@ abstract class DoctorFaults {
                         "regions without a quorum",
                         all -> all.stream().anyMatch(p -> p.is("regions failed", "no quorum in")));
         assertEquals(
-                List.of("regions", "replicas", "stores"),
+                List.of("stores", "regions", "replicas"),
                 problems.stream().map(Problem::check).toList(),
                 problems::toString);
         assertAdvises(problems.get(0), "start stores");
-        assertEquals(List.of("pdctl recover"), problems.get(0).commands());
+        assertAdvises(problems.get(1), "start stores");
+        assertEquals(List.of("pdctl recover"), problems.get(1).commands());
         assertFalse(problems.toString().contains("store delete"), problems::toString);
         lab.call("DELETE", API + "admin/cache/region/" + region, "");
         assertAdvises(doctor.find("holes failed", "no region covers 1 key range"), "start stores");

@@ -91,6 +91,7 @@ record ToPdServer(Optional<PdRelease> target, Consumer<String> warnings)
         records.delete(keys.of(KeyPath.MOVED_FROM));
         records.delete(keys.of(KeyPath.AUDIT_HEAD));
         records.deleteUnder(keys.of(KeyPath.AUDIT_LOG));
+        records.deleteUnder(keys.of(KeyPath.DOWN_STORES));
         records.deleteUnder(keys.elections());
         records.delete(keys.recordFence());
         records.deleteUnder(keys.journal());

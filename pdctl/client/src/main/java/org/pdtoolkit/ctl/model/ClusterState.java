@@ -119,6 +119,20 @@ public record ClusterState(
                             JsonNumbers.decimal(Json.field(rates, "bytes-read-rate"), id, 0)));
         }
 
+        for (Object store : Json.list(tree, "unregistered_stores")) {
+            stores.add(
+                    new Store(
+                            Json.text(store, "id"),
+                            "Unregistered",
+                            Json.text(store, "source_address"),
+                            List.of(),
+                            0,
+                            JsonNumbers.unsigned(store, "region_count"),
+                            "0B",
+                            "0B",
+                            0,
+                            0));
+        }
         return stores;
     }
 

@@ -66,7 +66,7 @@ public record RegionQuorum(
      */
     private static boolean hasQuorum(Region region, StoreLiveness stores) {
         List<Peer> peers = region.peers();
-        return peers.isEmpty() || Quorum.holds(peers, i -> !stores.dead(peers.get(i).storeId()));
+        return peers.isEmpty() || Quorum.holds(peers, i -> !stores.stopped(peers.get(i).storeId()));
     }
 
     /** Returns false while a new PD leader still waits for the first heartbeat of a store. */
@@ -102,7 +102,7 @@ public record RegionQuorum(
             lost += count;
             addExample(region.id());
             for (Peer peer : region.peers()) {
-                if (!peer.isLearner() && stores.dead(peer.storeId())) {
+                if (!peer.isLearner() && stores.stopped(peer.storeId())) {
                     failed.add(peer.storeId());
                 }
             }

@@ -23,7 +23,8 @@ import org.pdtoolkit.schedule.store.StoreAssessment;
  * @param states the state of each store, by id
  * @param stores the stores, including tombstones, by id
  */
-public record StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stores) {
+public record StoreLiveness(
+        Map<Long, State> states, Map<Long, StoreStatus> stores, UnregisteredStores unregistered) {
 
     /** PD calls a store disconnected after this time without a heartbeat. */
     private static final long SILENT_MILLIS = Store.DISCONNECTED_MILLIS;
@@ -38,6 +39,10 @@ public record StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stor
         UNKNOWN,
         SILENT,
         TOMBSTONE
+    }
+
+    public StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stores) {
+        this(states, stores, UnregisteredStores.of(null));
     }
 
     /**
@@ -77,7 +82,7 @@ public record StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stor
             }
             states.put(store.id(), state);
         }
-        return new StoreLiveness(states, stores);
+        return new StoreLiveness(states, stores, UnregisteredStores.of(storeList));
     }
 
     public StoreStatus get(long id) {
@@ -117,6 +122,11 @@ public record StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stor
     public boolean dead(long store) {
         State state = states.get(store);
         return state != State.LIVE && state != State.UNKNOWN;
+    }
+
+    /** Like {@link #dead}, but false for an unregistered store that sends heartbeats. */
+    public boolean stopped(long store) {
+        return dead(store) && !unregistered.connected().contains(store);
     }
 
     /** Returns the time of the newest heartbeat of a live store, or 0 if there is none. */

@@ -1,6 +1,12 @@
 package org.pdtoolkit.ctl.model;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -13,8 +19,10 @@ import org.pdtoolkit.ctl.text.Words;
  *
  * @param tracked false for pd-server and pd-node 0.3.0, which do not report such stores
  * @param connected those of {@code ids} that send heartbeats
+ * @param sources the IP addresses that the heartbeats come from, by store id, where known
  */
-public record UnregisteredStores(boolean tracked, List<Long> ids, List<Long> connected) {
+public record UnregisteredStores(
+        boolean tracked, List<Long> ids, List<Long> connected, Map<Long, String> sources) {
     /** The store list, with the field for these stores even if there are none. */
     public static final String PATH = "/pd/api/v1/stores?unregistered";
 
@@ -28,16 +36,70 @@ public record UnregisteredStores(boolean tracked, List<Long> ids, List<Long> con
 
     private static final String FIELD = "unregistered_stores";
 
+    /** Matches the ways in which PD's endpoints and pdctl say that they do not know a store. */
+    private static final Pattern UNKNOWN_STORE =
+            Pattern.compile("(?i)store\\b.*(not found|not exist)|no such store|invalid store id");
+
+    public UnregisteredStores(boolean tracked, List<Long> ids, List<Long> connected) {
+        this(tracked, ids, connected, Map.of());
+    }
+
     /** Evaluates a response of the store list. */
     public static UnregisteredStores of(Object storeList) {
         List<?> all = Json.list(storeList, FIELD);
+        Map<Long, String> sources = new HashMap<>();
+        all.forEach(
+                store ->
+                        sources.put(
+                                JsonNumbers.unsigned(store, "id"),
+                                Json.text(store, "source_address")));
+        sources.values().removeIf(String::isEmpty);
         return new UnregisteredStores(
                 Json.field(storeList, FIELD) != null,
                 all.stream().map(store -> JsonNumbers.unsigned(store, "id")).toList(),
                 all.stream()
                         .filter(store -> Json.text(store, "connected").equals("true"))
                         .map(store -> JsonNumbers.unsigned(store, "id"))
-                        .toList());
+                        .toList(),
+                sources);
+    }
+
+    /**
+     * Returns the failure of a command, corrected if it denies a store that is only unregistered.
+     * The exit code stays the same.
+     */
+    public static CtlException clarify(Supplier<PdClient> client, CtlException failure) {
+        String message = Objects.toString(failure.getMessage(), "");
+        if (failure.exit() == ExitCode.USAGE || !UNKNOWN_STORE.matcher(message).find()) {
+            return failure;
+        }
+        UnregisteredStores all =
+                of(Cancellation.orElse(() -> client.get().json("get the stores", PATH), null));
+        List<String> words = List.of(message.split("[\\s,;]+|: ", -1));
+        List<Long> named =
+                all.ids.stream().filter(id -> words.contains(Long.toUnsignedString(id))).toList();
+        return named.isEmpty()
+                ? failure
+                : failure.reworded(
+                        failure.exit(),
+                        "this command cannot use the unregistered "
+                                + all.names(named)
+                                + ": PD has no record, as after a restore from an older backup",
+                        "restart that TiKV on its host, so that it registers; it keeps its data");
+    }
+
+    /** Names the stores with their addresses: {@code store 7 (heartbeats from 10.0.1.7)}. */
+    public String names() {
+        return names(ids);
+    }
+
+    private String names(List<Long> stores) {
+        return Words.allStores(stores.stream().map(this::withSource).toList());
+    }
+
+    private String withSource(long id) {
+        return Long.toUnsignedString(id)
+                + (sources.containsKey(id) ? " (heartbeats from " + sources.get(id) + ")" : "");
     }
 
     /**
@@ -58,7 +120,7 @@ public record UnregisteredStores(boolean tracked, List<Long> ids, List<Long> con
     /** Describes the stores, of which there must be at least one. */
     public String finding() {
         return "PD has no record of "
-                + Words.allStores(ids.stream().map(Long::toUnsignedString).toList())
+                + names()
                 + ": joined after the backup that PD was restored from, or still running after its"
                 + " tombstone was removed";
     }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -84,6 +85,10 @@ public final class DoctorCommand {
         report.attempt(
                 SchedulingChecks.CHECK,
                 () -> new SchedulingChecks(cluster, commands, report).run(stores));
+        report.listCausesBefore(
+                RegionChecks.REGIONS,
+                Set.of(StoreChecks.STORES, StoreChecks.SPACE, SchedulingChecks.CHECK));
+        report.attempt(MergeChecks.CHECK, new MergeChecks(cluster, commands, report)::run);
         report.attempt(GcChecks.CHECK, new GcChecks(cluster, commands, report)::run);
         report.attempt(RecoveryChecks.CHECK, new RecoveryChecks(cluster, commands, report)::run);
     }

@@ -75,7 +75,8 @@ final class EvictionChecks {
                                 + (unreported.isEmpty()
                                         ? "), and its leaders are not evicted"
                                         : "); whether its leaders are evicted is unknown"),
-                        "check the disk of that host");
+                        "check the disk of that host. PD evicts one store at a"
+                                + " time, at a score of 100, and only if no other is slow");
             }
         }
         for (String scheduler : unreported) {

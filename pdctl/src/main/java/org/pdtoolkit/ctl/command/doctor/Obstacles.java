@@ -21,10 +21,14 @@ final class Obstacles {
     void addAll(Object explanation) {
         for (Object finding : Json.items(explanation)) {
             if (Json.text(finding, "blocking").equals("true")) {
-                reasons.add(Json.text(finding, "reason"));
-                steps.add(Json.text(finding, "next_step"));
+                add(Json.text(finding, "reason"), Json.text(finding, "next_step"));
             }
         }
+    }
+
+    void add(String reason, String step) {
+        reasons.add(reason);
+        steps.add(step);
     }
 
     boolean isEmpty() {

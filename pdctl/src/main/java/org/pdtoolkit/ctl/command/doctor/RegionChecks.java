@@ -16,7 +16,7 @@ import org.pdtoolkit.schedule.region.Region;
 
 /** Checks the regions: their quorums, their replicas, the keys that they cover and their ids. */
 final class RegionChecks {
-    private static final String REGIONS = "regions";
+    static final String REGIONS = "regions";
     private static final String REPLICAS = "replicas";
     private static final String HOLES = "holes";
     private static final String IDS = "ids";
@@ -178,12 +178,23 @@ final class RegionChecks {
                 holes.get(0) instanceof List<?> keys && keys.size() == 2
                         ? ", the first from '" + keys.get(0) + "' to '" + keys.get(1) + "'"
                         : "";
-        report.failed(
-                HOLES,
+        String finding =
                 "no region covers "
                         + Words.count(holes.size(), "key range")
                         + first
-                        + "; clients cannot locate these keys",
+                        + "; clients cannot locate these keys";
+        if (!stores.unregistered().ids().isEmpty()) {
+            report.failed(
+                    HOLES,
+                    finding,
+                    "restart the unregistered "
+                            + stores.unregistered().names()
+                            + ": PD does not list the regions that such a store leads");
+            return;
+        }
+        report.failed(
+                HOLES,
+                finding,
                 (silent.isEmpty()
                                 ? "wait one minute for region heartbeats"
                                 : "start "

@@ -20,16 +20,23 @@ record RegionSample(long count, List<Long> ids) {
 
     /** Reads an endpoint under {@link ClusterView#API}. PD writes the count before the regions. */
     static RegionSample read(PdClient client, String path) {
+        return read(client, path, IDS_MAX);
+    }
+
+    static RegionSample read(PdClient client, String path, int idsMax) {
         RegionSample[] sample = new RegionSample[1];
-        client.read("check the regions", ClusterView.API + path, body -> sample[0] = parse(body));
+        client.read(
+                "check the regions",
+                ClusterView.API + path,
+                body -> sample[0] = parse(body, idsMax));
         return sample[0];
     }
 
-    private static RegionSample parse(InputStream body) throws IOException {
+    private static RegionSample parse(InputStream body, int idsMax) throws IOException {
         long count = 0;
         List<Long> ids = new ArrayList<>();
         try (JsonParser parser = new JsonFactory().createParser(body)) {
-            while (ids.size() < IDS_MAX && parser.nextToken() != null) {
+            while (ids.size() < idsMax && parser.nextToken() != null) {
                 if (parser.currentToken() == JsonToken.VALUE_NUMBER_INT) {
                     int depth = parser.getParsingContext().getNestingDepth();
                     if (depth == 1 && "count".equals(parser.currentName())) {

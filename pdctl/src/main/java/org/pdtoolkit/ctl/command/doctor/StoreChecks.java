@@ -19,9 +19,9 @@ import org.pdtoolkit.schedule.store.StoreAssessment;
  * removal.
  */
 final class StoreChecks {
-    private static final String STORES = "stores";
+    static final String STORES = "stores";
     private static final String GC = "gc";
-    private static final String SPACE = "space";
+    static final String SPACE = "space";
     private static final String SCALE_IN = "scale-in";
     private static final double DEFAULT_LOW_SPACE_RATIO = 0.8;
 

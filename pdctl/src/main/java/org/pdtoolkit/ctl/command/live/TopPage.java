@@ -136,7 +136,10 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint,
             return;
         }
         List<String> hot = new ArrayList<>();
-        boolean named = false;
+        boolean named =
+                state.hot().stream()
+                        .limit(screen.rows())
+                        .anyMatch(each -> !names.startOfRegion(each.region()).isEmpty());
         List<String> listed = overview.stores().stream().map(ClusterState.Store::id).toList();
         for (ClusterState.Hot each : state.hot()) {
             if (!overview.filter().isEmpty() && !listed.contains(each.store())) {
@@ -145,6 +148,10 @@ record TopPage(Settings settings, TopSample sample, Screen screen, Colors paint,
             String flow = Sizes.text(each.rate()) + "/s";
             String start = hot.size() < screen.rows() ? names.startOfRegion(each.region()) : "";
             named |= !start.isEmpty();
+            if (named && start.isEmpty()) {
+                // The lookup is still running, or the region has been merged away.
+                start = "(unknown)";
+            }
             hot.add(
                     SafeText.cell(paint.sanitize(each.region()), 14)
                             + SafeText.cell(paint.sanitize(each.store()), 11)

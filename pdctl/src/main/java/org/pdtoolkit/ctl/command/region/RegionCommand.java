@@ -82,10 +82,7 @@ public final class RegionCommand {
                                                         "range-holes",
                                                         "Lists the key ranges that no"
                                                                 + " region covers.",
-                                                        call ->
-                                                                plain(
-                                                                        call,
-                                                                        REGIONS + "/range-holes")))
+                                                        RegionCommand::holes))
                                         .example("pdctl region range-holes"));
         flowTop(node, "topread", "Lists the regions with the most reads.", "read");
         flowTop(node, "topwrite", "Lists the regions with the most writes.", "write");
@@ -119,6 +116,12 @@ public final class RegionCommand {
         } else {
             table.showPartOf(path, region -> true);
         }
+    }
+
+    private static void holes(Invocation call) {
+        call.show(
+                new RangeHolesView(
+                        get(call, REGIONS + "/range-holes").body() + "\n", call.names()));
     }
 
     private static void plain(Invocation call, String path) {

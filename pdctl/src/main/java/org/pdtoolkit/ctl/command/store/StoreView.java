@@ -135,7 +135,16 @@ record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintena
         }
         for (Object store : Json.list(tree, "unregistered_stores")) {
             String regions = Long.toString(JsonNumbers.unsigned(store, "region_count"));
-            rows.add(List.of(Json.text(store, "id"), "Unregistered", "", regions, "", "", "", ""));
+            rows.add(
+                    List.of(
+                            Json.text(store, "id"),
+                            "Unregistered",
+                            "",
+                            regions,
+                            "",
+                            "",
+                            Json.text(store, "source_address"),
+                            ""));
         }
         return new Table(
                 List.of("ID", "STATE", "LEADERS", "REGIONS", "USED", "FREE", "ADDRESS", "LABELS"),

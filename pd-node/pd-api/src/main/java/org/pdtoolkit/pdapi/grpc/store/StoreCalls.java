@@ -8,6 +8,7 @@ import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.cluster.store.StoreHeartbeats;
 import org.pdtoolkit.cluster.store.StoreRegistration;
 import org.pdtoolkit.pdapi.grpc.Access;
+import org.pdtoolkit.pdapi.grpc.CallSource;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.placement.PdCluster;
@@ -66,7 +67,8 @@ public final class StoreCalls implements PdCalls {
         table.unary(PDGrpc.getGetStoreMethod(), Access.BOOTSTRAPPED, this::store)
                 .unary(PDGrpc.getGetAllStoresMethod(), Access.BOOTSTRAPPED, this::allStores)
                 .unaryAsync(PDGrpc.getPutStoreMethod(), Access.BOOTSTRAPPED, this::putStore)
-                .unaryAsync(PDGrpc.getStoreHeartbeatMethod(), Access.BOOTSTRAPPED, this::heartbeat)
+                .unaryWithSource(
+                        PDGrpc.getStoreHeartbeatMethod(), Access.BOOTSTRAPPED, this::heartbeat)
                 .unary(PDGrpc.getGetClusterConfigMethod(), Access.BOOTSTRAPPED, this::config)
                 .unaryAsync(
                         PDGrpc.getPutClusterConfigMethod(), Access.BOOTSTRAPPED, this::putConfig);
@@ -126,7 +128,7 @@ public final class StoreCalls implements PdCalls {
         if (!stores.contains(id)) {
             // An empty store whose record cannot be lost is a tombstone that was deleted.
             if (request.getStats().getRegionCount() != 0 || stores.mayExist(id)) {
-                stores.onUnregisteredHeartbeat(id);
+                stores.onUnregisteredHeartbeat(id, CallSource.address());
             }
             throw new ApiException(
                     ClusterErrors.HEARTBEAT_STORE_NOT_FOUND, Long.toUnsignedString(id));

@@ -39,6 +39,9 @@ final class StoreJson {
         json.put("id", new BigInteger(Long.toUnsignedString(store.id())));
         json.put("connected", store.connected());
         json.put("region_count", (long) store.peers());
+        if (!store.source().isEmpty()) {
+            json.put("source_address", store.source());
+        }
         return json;
     }
 

@@ -1,0 +1,117 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.schedule.option.Setting;
+
+/** Explains why many empty regions are not merged. Warns only if a setting is the cause. */
+final class MergeChecks {
+    static final String CHECK = "merges";
+
+    /** Fewer empty regions are not reported. */
+    private static final int MANY = 50;
+
+    private static final int LISTED_MAX = 2_000;
+    private static final int EXPLAINED = 10;
+
+    private final ClusterView cluster;
+    private final Commands commands;
+    private final CheckReport report;
+    private final Obstacles settings = new Obstacles();
+    private final Set<String> reasons = new LinkedHashSet<>();
+
+    MergeChecks(ClusterView cluster, Commands commands, CheckReport report) {
+        this.cluster = cluster;
+        this.commands = commands;
+        this.report = report;
+    }
+
+    void run() {
+        RegionSample empty = emptyRegions();
+        if (empty.count() < MANY) {
+            return;
+        }
+        List<Long> ids = empty.ids();
+        for (int i = 0; i < ids.size(); i += Math.max(1, ids.size() / EXPLAINED)) {
+            Object explanation =
+                    cluster.find(
+                            "the explanation of a region",
+                            "explain/region/" + Long.toUnsignedString(ids.get(i)));
+            if (explanation != null) {
+                add(Json.items(explanation));
+            }
+        }
+        if (settings.isEmpty() && reasons.isEmpty()) {
+            addSettings();
+        }
+        String finding = empty.count() + " regions are empty";
+        if (settings.isEmpty()) {
+            report.ok(CHECK, finding + ": " + String.join("; ", reasons));
+        } else {
+            settings.warn(report, CHECK, finding + " and are not merged", commands);
+        }
+    }
+
+    private RegionSample emptyRegions() {
+        try {
+            return RegionSample.read(cluster.client(), "regions/check/empty-region", LISTED_MAX);
+        } catch (CtlException e) {
+            if (!e.isMissing()) {
+                throw e;
+            }
+            return new RegionSample(0, List.of());
+        }
+    }
+
+    /** Adds one region's lasting obstacles, or else the merge checker's first reason. */
+    private void add(List<?> findings) {
+        List<?> lasting =
+                findings.stream()
+                        .filter(
+                                one ->
+                                        List.of("no-merge", "halted")
+                                                .contains(Json.text(one, "cause")))
+                        .toList();
+        for (Object finding : lasting) {
+            String step = Json.text(finding, "next_step");
+            if (step.isEmpty()) {
+                reasons.add(Json.text(finding, "reason"));
+            } else {
+                settings.add(Json.text(finding, "reason"), step);
+            }
+        }
+        if (lasting.isEmpty()) {
+            reasons.add(
+                    findings.stream()
+                            .filter(one -> Json.text(one, "source").equals("merge-checker"))
+                            .map(one -> Json.text(one, "reason"))
+                            .findFirst()
+                            .orElse("PD is merging or repairing some"));
+        }
+    }
+
+    /** Judges by the settings, because pd-server does not explain regions. */
+    private void addSettings() {
+        for (Setting setting :
+                List.of(
+                        Setting.MERGE_SCHEDULE_LIMIT,
+                        Setting.MAX_MERGE_REGION_SIZE,
+                        Setting.ENABLE_CROSS_TABLE_MERGE)) {
+            String name = setting.path().substring(setting.path().indexOf('.') + 1);
+            String value = Json.text(cluster.schedule(), name);
+            if (value.equals("0") || value.equals("false")) {
+                settings.add(
+                        name + " is " + value,
+                        "pdctl config set " + name + " " + setting.defaultValue());
+            }
+        }
+        reasons.add(
+                "PD merges them after split-merge-interval ("
+                        + Json.text(cluster.schedule(), "split-merge-interval")
+                        + "), except across the boundaries of placement and label rules");
+    }
+}

@@ -1,0 +1,39 @@
+package org.pdtoolkit.ctl.command.region;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.Screen;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.TableView;
+import org.pdtoolkit.ctl.tidb.TableNames;
+
+/** The key ranges that no region covers. PD's response lists pairs of hex keys. */
+record RangeHolesView(String raw, TableNames names) implements TableView {
+    @Override
+    public Object tree() {
+        return Json.parse(raw);
+    }
+
+    @Override
+    public Table table() {
+        List<List<String>> rows = new ArrayList<>();
+        for (Object hole : Json.items(tree())) {
+            List<?> keys = Json.items(hole);
+            String end = keys.get(1).toString();
+            rows.add(
+                    List.of(
+                            names.start(keys.get(0).toString()),
+                            end.isEmpty() ? "(end)" : names.key(end)));
+        }
+        return new Table(List.of("START", "END"), rows);
+    }
+
+    @Override
+    public String render(Screen screen, Colors paint) {
+        return Json.items(tree()).isEmpty()
+                ? "no holes: the regions cover all keys\n"
+                : table().text(screen.columns(), paint);
+    }
+}
