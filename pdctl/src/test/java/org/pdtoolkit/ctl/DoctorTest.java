@@ -152,6 +152,38 @@ class DoctorTest {
         return all;
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "sync, Up, ok",
+        "sync, Disconnected, failed",
+        "async, Disconnected, warning",
+        "sync_recover, Up, warning"
+    })
+    void judgesTheStateOfTwoSites(String state, String west, String verdict) {
+        stores("Up", "Up", west);
+        String label = "$0'labels':[{'key':'site','value':'%s'}],";
+        responses.compute(
+                "stores?state=0&state=1&state=2",
+                (path, json) ->
+                        json.replaceAll("'id':[12],", label.formatted("e"))
+                                .replaceAll("'id':3,", label.formatted("w")));
+        responses.put(
+                "config/replication-mode",
+                "{'replication-mode':'dr-auto-sync','dr-auto-sync':"
+                        + "{'label-key':'site','primary':'e','dr':'w'}}");
+        responses.put("replication_mode/status", "{'dr-auto-sync':{'state':'" + state + "'}}");
+        responses.put("regions/key?key=&limit=10240", responses.get("regions/store/1?distinct"));
+
+        List<?> findings =
+                Json.items(Json.parse(doctor().out())).stream()
+                        .filter(finding -> Json.text(finding, "check").equals("sites"))
+                        .toList();
+
+        assertEquals(1, findings.size(), findings::toString);
+        assertEquals(verdict, Json.text(findings.get(0), "verdict"), findings::toString);
+        assertTrue(Json.text(findings.get(0), "finding").contains("state " + state));
+    }
+
     private void injectInMembers(String fault) {
         String second = member(2, "pd2", pd.url(), "");
         String dead = member(3, "pd3", PdServer.unusedUrl(), "");
