@@ -156,13 +156,13 @@ class DebugBundleProcessTest {
                 "two voters", () -> etcd("cluster/member/list", ""), s -> !s.contains("isLearner"));
         logIn();
 
-        // An operator may not read the etcd keys that name the TiDB servers.
+        // An operator may look for TiDB servers, but this cluster has none.
         UnpackedBundle plain =
                 collect(
                         "plain.zip",
                         missing ->
                                 missing.matches(
-                                        "\\s*Missing: .*role store.*--tidb\\s+table names\\s*"));
+                                        "\\s*Missing: no running TiDB.*--tidb\\s+table names\\s*"));
         assertHasAllParts(plain);
         assertAbsent(secrets, plain);
         assertHasKeys(plain);
