@@ -11,50 +11,50 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.pdtoolkit.raft.ScriptFile.Block;
 
 /**
- * Runs every script and compares its output byte for byte. {@code -Draft.scripts} selects another
- * folder with the subfolders {@code raft}, {@code confchange} and {@code quorum}. {@code
- * -Draft.script} runs only the files whose name contains the value. {@code -Draft.rewrite=true}
- * writes the actual output into the project's own scripts instead of comparing it.
+ * Runs every script and compares its output byte for byte. The scripts of etcd-io/raft are not part
+ * of the repository: {@code -Draft.scripts} names their folder, with the subfolders {@code raft},
+ * {@code confchange} and {@code quorum}. {@code -Draft.script} runs only the files whose name
+ * contains the value. {@code -Draft.rewrite=true} writes the actual output into the project's own
+ * scripts instead of comparing it.
  */
 class RaftScriptsTest {
-    private static final Path RESOURCES = Path.of("src/test/resources");
-    private static final Path OWN = RESOURCES.resolve("own-scripts");
-    private static final boolean REWRITE = Boolean.getBoolean("raft.rewrite");
+    private static final Path OWN = Path.of("src/test/resources/own-scripts");
+    private static final Path SHARED = Path.of("../../../shared").toAbsolutePath().normalize();
+
+    @TestFactory
+    List<DynamicTest> own() {
+        return tests(OWN.resolve("raft"), () -> new RaftScript()::run);
+    }
 
     @TestFactory
     List<DynamicTest> raft() {
-        return tests("raft", () -> new RaftScript()::run);
+        return ofEtcd("raft", () -> new RaftScript()::run);
     }
 
     @TestFactory
     List<DynamicTest> confchange() {
-        return tests("confchange", () -> new ConfChangeScript()::run);
+        return ofEtcd("confchange", () -> new ConfChangeScript()::run);
     }
 
     @TestFactory
     List<DynamicTest> quorum() {
-        return tests("quorum", () -> QuorumScript::run);
+        return ofEtcd("quorum", () -> QuorumScript::run);
     }
 
     private interface Environment {
         Function<Block, String> start();
     }
 
-    private static List<DynamicTest> tests(String folder, Environment environment) {
+    private static List<DynamicTest> tests(Path folder, Environment environment) {
         String filter = System.getProperty("raft.script", "");
-        List<DynamicTest> tests = new ArrayList<>();
-        for (Path root : roots()) {
-            Path scripts = root.resolve(folder);
-            if (Files.isDirectory(scripts)) {
-                tests.addAll(testsIn(scripts, filter, environment));
-            }
-        }
-        assertFalse(tests.isEmpty() && filter.isEmpty() && !REWRITE, "no scripts in " + folder);
+        List<DynamicTest> tests = testsIn(folder, filter, environment);
+        assertFalse(tests.isEmpty() && filter.isEmpty(), "no scripts in " + folder);
         return tests;
     }
 
@@ -70,12 +70,15 @@ class RaftScriptsTest {
         }
     }
 
-    private static List<Path> roots() {
+    private static List<DynamicTest> ofEtcd(String folder, Environment environment) {
         String configured = System.getProperty("raft.scripts", "");
-        if (!configured.isEmpty()) {
-            return List.of(Path.of(configured));
+        if (configured.isEmpty() && !Files.isDirectory(SHARED)) {
+            return List.of(
+                    DynamicTest.dynamicTest(
+                            folder, () -> Assumptions.abort("shared folder not found: " + SHARED)));
         }
-        return REWRITE ? List.of(OWN) : List.of(RESOURCES.resolve("raft-scripts"), OWN);
+        Path root = configured.isEmpty() ? SHARED.resolve("raft/scripts") : Path.of(configured);
+        return tests(root.resolve(folder), environment);
     }
 
     private static DynamicTest test(Path file, Environment environment) {
@@ -84,6 +87,7 @@ class RaftScriptsTest {
     }
 
     private static void run(Path file, Function<Block, String> script) throws IOException {
+        boolean rewrite = file.startsWith(OWN) && Boolean.getBoolean("raft.rewrite");
         List<String> lines = Files.readAllLines(file);
         List<Block> blocks = ScriptFile.parse(lines);
         List<String> outputs = new ArrayList<>();
@@ -93,14 +97,14 @@ class RaftScriptsTest {
                 actual += "\n";
             }
             outputs.add(actual);
-            if (!REWRITE) {
+            if (!rewrite) {
                 assertEquals(
                         block.expected(),
                         actual,
                         file.getFileName() + ":" + block.line() + " " + block.command());
             }
         }
-        if (REWRITE) {
+        if (rewrite) {
             Files.write(file, ScriptFile.rewritten(lines, blocks, outputs));
         }
     }
