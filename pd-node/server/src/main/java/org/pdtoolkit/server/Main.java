@@ -20,12 +20,12 @@ import org.pdtoolkit.server.observe.LogFileException;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.server.proxy.ProxyNode;
 import org.pdtoolkit.server.settings.FileSettings;
+import org.pdtoolkit.server.start.Standby;
 import org.pdtoolkit.server.start.discovery.ClusterFullException;
 import org.pdtoolkit.server.systemd.ServiceManager;
 import org.pdtoolkit.tools.certs.CertsCommand;
 import org.pdtoolkit.tools.simulator.StoresCommand;
 import org.pdtoolkit.tools.snapshot.SnapshotCommand;
-import org.pdtoolkit.tools.standby.Standby;
 import org.pdtoolkit.tools.storage.StorageCommand;
 
 /**

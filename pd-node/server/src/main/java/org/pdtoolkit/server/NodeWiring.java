@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pdtoolkit.pdapi.http.member.ReloadEndpoints;
 import org.pdtoolkit.schedule.region.RegionIndex;
-import org.pdtoolkit.tools.standby.Standby;
+import org.pdtoolkit.server.start.Standby;
 
 /**
  * The {@link Wiring} of every feature area of the node, in start order.

@@ -14,7 +14,6 @@ import javax.net.ssl.SSLContext;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.net.observe.MetricRegistry;
-import org.pdtoolkit.net.observe.ProcessMetrics;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.LazyHttpClient;
 import org.pdtoolkit.net.port.PortException;
@@ -22,6 +21,7 @@ import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.port.PortServices;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.server.observe.ClientMemoryMetrics;
+import org.pdtoolkit.server.observe.ProcessMetrics;
 
 /**
  * A node in proxy mode: a client port that forwards requests to the members of a cluster.

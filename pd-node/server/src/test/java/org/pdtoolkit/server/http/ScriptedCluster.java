@@ -18,7 +18,6 @@ import org.pdtoolkit.etcdapi.http.EtcdEndpoints;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.observe.HealthChecks;
 import org.pdtoolkit.net.observe.MetricRegistry;
-import org.pdtoolkit.net.observe.ProcessMetrics;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.HttpReply;
@@ -35,6 +34,7 @@ import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.pdapi.http.member.AllocatorEndpoints;
 import org.pdtoolkit.pdapi.http.member.MemberEndpoints;
 import org.pdtoolkit.server.observe.NodeMetrics;
+import org.pdtoolkit.server.observe.ProcessMetrics;
 
 /**
  * Serves the HTTP API of several nodes on real ports. The test controls the leader and the member

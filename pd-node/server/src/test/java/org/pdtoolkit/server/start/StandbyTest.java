@@ -1,4 +1,4 @@
-package org.pdtoolkit.tools.standby;
+package org.pdtoolkit.server.start;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

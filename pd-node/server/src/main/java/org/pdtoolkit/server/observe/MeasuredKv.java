@@ -1,4 +1,4 @@
-package org.pdtoolkit.net.observe;
+package org.pdtoolkit.server.observe;
 
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.Op;
@@ -6,6 +6,9 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
+import org.pdtoolkit.net.observe.Histogram;
+import org.pdtoolkit.net.observe.Histograms;
+import org.pdtoolkit.net.observe.MetricRegistry;
 
 /**
  * Wraps the replicated store to time PD's own transactions, for PD's dashboards. Transactions from

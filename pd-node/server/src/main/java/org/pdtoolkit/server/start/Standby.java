@@ -1,4 +1,4 @@
-package org.pdtoolkit.tools.standby;
+package org.pdtoolkit.server.start;
 
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;

@@ -1,4 +1,4 @@
-package org.pdtoolkit.net.observe;
+package org.pdtoolkit.server.observe;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.observe.MetricSamples;
 import org.pdtoolkit.net.work.FailureLog;
 
 /** Registers the process and JVM metrics, under the standard Prometheus names. */
