@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code tiup publish}, and the pin that the migration script sets and removes. */
 class TiupTest {
@@ -108,6 +110,24 @@ class TiupTest {
         Files.writeString(home.file("meta.yaml"), forked);
         home.expect(0, "component pd-fork", "migrate", "pin", "tidb", archive, "pd-node");
         assertEquals(forked, meta());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "component_versions:\n    pd: v0.4.0 # pinned",
+                "component_versions:\n    'pd': v0.4.0",
+                "component_versions:\n    pd:\n      v0.4.0",
+                "pd_servers:\n  - source: pd-toolkit\n    host: a",
+                "pd_servers:\n  - config:\n      source: pd-toolkit",
+                "global: [",
+                "global: &loop [*loop]"
+            })
+    void anEditThatWouldMissThePinOrChangeMoreIsRefused(String section) throws IOException {
+        String text = "topology:\n  " + section + "\n";
+        Files.writeString(home.file("meta.yaml"), text);
+        home.expect(7, "layout", "migrate", "pin", "tidb", archive, "pd-server");
+        assertEquals(text, meta());
     }
 
     /** Earlier releases of TiUP indent by two, and do not indent the items of a list. */

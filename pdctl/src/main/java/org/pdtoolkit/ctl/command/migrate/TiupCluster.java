@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -17,11 +19,15 @@ import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.AtomicFile;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.YAMLException;
 
 /**
  * TiUP's files about one cluster. The pin is {@code component_versions.pd} in {@code meta.yaml}.
  * TiUP has no command that removes a pin, and sets one only while it restarts every component, so
- * this class edits the file. It relies on the block style in which TiUP writes YAML.
+ * this class edits the file. It changes single lines, to keep the layout and comments, and writes
+ * them only if the YAML parser finds exactly the intended change.
  */
 final class TiupCluster {
     private static final String VERSIONS = "component_versions";
@@ -32,6 +38,9 @@ final class TiupCluster {
     private static final Pattern TOOLKIT_VERSION = Pattern.compile("v[012]\\..*");
 
     private static final String TOOLKIT_SOURCE = "pd-toolkit";
+
+    /** Ends the walk through an alias that contains itself. */
+    private static final int DEPTH_MAX = 64;
 
     private final String name;
     private final Path directory;
@@ -45,18 +54,12 @@ final class TiupCluster {
 
     /** Returns the pinned version if it is one of pd-toolkit. */
     Optional<String> toolkitPin() {
-        List<String> lines = read();
-        return values(section(lines, VERSIONS), PD)
-                .filter(TOOLKIT_VERSION.asMatchPredicate())
-                .findFirst();
+        return valuesOf(VERSIONS, "pd").filter(TOOLKIT_VERSION.asMatchPredicate()).findFirst();
     }
 
     /** Returns the component that members take in place of {@code pd}, unless it is the toolkit. */
     Optional<String> otherSource() {
-        List<String> lines = read();
-        return Stream.concat(
-                        values(section(lines, "pd_servers"), SOURCE),
-                        values(section(lines, "component_sources"), PD))
+        return Stream.concat(valuesOf("pd_servers", "source"), valuesOf("component_sources", "pd"))
                 .filter(source -> !Set.of("", "pd", TOOLKIT_SOURCE).contains(source))
                 .findFirst();
     }
@@ -64,13 +67,8 @@ final class TiupCluster {
     /** Returns whether a member advertises this HOST:PORT in place of its own. */
     boolean advertises(String address) {
         return Files.exists(meta)
-                && section(read(), "pd_servers").stream()
-                        .anyMatch(
-                                line ->
-                                        line.matches(
-                                                " +advertise_client_addr: .*[ /]"
-                                                        + Pattern.quote(address)
-                                                        + "/?"));
+                && valuesOf("pd_servers", "advertise_client_addr")
+                        .anyMatch(url -> url.matches("(.*/)?" + Pattern.quote(address) + "/?"));
     }
 
     /** Returns whether the last {@code patch --overwrite} since an upgrade had this package. */
@@ -119,12 +117,12 @@ final class TiupCluster {
         versions.removeIf(PD.asMatchPredicate());
         String inner = versions.isEmpty() ? indent + indent : " ".repeat(indent(versions.get(0)));
         versions.add(inner + "pd: " + version);
-        write(lines);
+        write(lines, Optional.of(version));
     }
 
     /** Makes upgrades and new members take pd-server again. A pin of pd-server stays. */
     void unpin() {
-        write(withoutToolkit());
+        write(withoutToolkit(), Optional.empty());
     }
 
     private List<String> withoutToolkit() {
@@ -189,7 +187,68 @@ final class TiupCluster {
         }
     }
 
-    private void write(List<String> lines) {
+    /** Returns the values of a key in a section of the topology, or in each item of the section. */
+    private Stream<String> valuesOf(String section, String key) {
+        return parse(read()).entrySet().stream()
+                .filter(entry -> isKey(entry.getKey(), section, key))
+                .map(entry -> entry.getValue().toString());
+    }
+
+    private static boolean isKey(List<Object> path, String section, String key) {
+        return path.stream()
+                .filter(step -> !(step instanceof Integer))
+                .toList()
+                .equals(List.of("topology", section, key));
+    }
+
+    /** Returns the scalars of a file, each by its path of keys and list indexes. */
+    private Map<List<Object>, Object> parse(List<String> lines) {
+        LoaderOptions options = new LoaderOptions();
+        options.setAllowDuplicateKeys(false);
+        options.setCodePointLimit(Integer.MAX_VALUE);
+        Map<List<Object>, Object> scalars = new LinkedHashMap<>();
+        try {
+            collect(new Yaml(options).load(String.join("\n", lines)), List.of(), scalars);
+        } catch (YAMLException e) {
+            throw unknownLayout();
+        }
+        return scalars;
+    }
+
+    private void collect(Object node, List<Object> path, Map<List<Object>, Object> scalars) {
+        if (path.size() > DEPTH_MAX) {
+            throw unknownLayout();
+        }
+        if (node instanceof Map<?, ?> fields) {
+            fields.forEach((key, value) -> collect(value, append(path, key), scalars));
+        } else if (node instanceof List<?> items) {
+            for (int i = 0; i < items.size(); i++) {
+                collect(items.get(i), append(path, i), scalars);
+            }
+        } else if (node != null) {
+            scalars.put(path, node);
+        }
+    }
+
+    private static List<Object> append(List<Object> path, Object step) {
+        return Stream.concat(path.stream(), Stream.of(step)).toList();
+    }
+
+    private static boolean installsToolkit(List<Object> path, Object value) {
+        return isKey(path, VERSIONS, "pd")
+                ? TOOLKIT_VERSION.matcher(value.toString()).matches()
+                : value.equals(TOOLKIT_SOURCE)
+                        && (isKey(path, "component_sources", "pd")
+                                || isKey(path, "pd_servers", "source"));
+    }
+
+    private void write(List<String> lines, Optional<String> pin) {
+        Map<List<Object>, Object> intended = parse(read());
+        intended.entrySet().removeIf(entry -> installsToolkit(entry.getKey(), entry.getValue()));
+        pin.ifPresent(version -> intended.put(List.of("topology", VERSIONS, "pd"), version));
+        if (!intended.equals(parse(lines))) {
+            throw unknownLayout();
+        }
         if (lines.equals(read())) {
             return;
         }
