@@ -33,6 +33,8 @@
     <classes.directory>classes</classes.directory>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
+    <!-- scripts/build and scripts/test set this from Git. -->
+    <build.commit>None</build.commit>
 
     <commons-configuration.version>2.15.1</commons-configuration.version>
     <commons-lang3.version>3.20.0</commons-lang3.version>

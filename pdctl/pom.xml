@@ -17,7 +17,7 @@
 
   <properties>
     <!-- A release build overrides these. Like pd-ctl, pdctl prints None if they are unknown. -->
-    <pdctl.git.hash>None</pdctl.git.hash>
+    <pdctl.git.hash>${build.commit}</pdctl.git.hash>
     <pdctl.git.branch>None</pdctl.git.branch>
   </properties>
 

@@ -105,6 +105,12 @@ list_inputs() (
     } | LC_ALL=C sort -u
 )
 
+# Prints the checkout's commit, with "-dirty" if a tracked file has changed, or None without Git.
+source_commit() {
+    { [[ -e $root/.git ]] && git -C "$root" describe --always --dirty --abbrev=40 --exclude '*' 2>/dev/null; } ||
+        echo None
+}
+
 # Sets jvm_flags to the JVM flags of pd-node. PD_NODE_JAVA_OPTS replaces the heap and collector
 # flags and may add others.
 # Five times higher compile thresholds halve the CPU cost of startup. The network libraries are

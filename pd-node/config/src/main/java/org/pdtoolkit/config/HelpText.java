@@ -113,17 +113,23 @@ final class HelpText {
                 + announced
                 + "\nJava: "
                 + Runtime.version()
+                + "\nGit Commit Hash: "
+                + buildProperty("commit")
                 + "\n";
     }
 
     /** Returns the Maven version of this build, prefixed with {@code v} like PD's versions. */
     static String release() {
+        return "v" + buildProperty("version");
+    }
+
+    private static String buildProperty(String name) {
         Properties properties = new Properties();
         try (InputStream in = HelpText.class.getResourceAsStream("version.properties")) {
             properties.load(in);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return "v" + properties.getProperty("version");
+        return properties.getProperty(name);
     }
 }

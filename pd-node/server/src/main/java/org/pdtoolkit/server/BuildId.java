@@ -11,9 +11,8 @@ import java.util.zip.ZipFile;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * Identifies the build, in place of PD's Git commit. Builds are reproducible and record no commit,
- * so the id is a checksum of the project's jars. TiDB's version inspection compares it between
- * members.
+ * Identifies the build, in place of PD's Git commit. A build may have changes or no commit, so the
+ * id is a checksum of the project's jars. TiDB's version inspection compares it between members.
  */
 final class BuildId {
     private static final Pattern OWN_JAR = Pattern.compile("(pd|storage)-.*\\.jar");

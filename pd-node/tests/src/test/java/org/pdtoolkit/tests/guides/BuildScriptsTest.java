@@ -62,6 +62,22 @@ class BuildScriptsTest {
     }
 
     @Test
+    void aBuildRecordsTheCommitOfItsOwnRepository() {
+        String commit =
+                "git -c user.name=test -c user.email=test@localhost"
+                        + " commit -q --allow-empty -m test; ";
+        shell.run("git init -q; " + commit);
+        assertTrue(builds("scripts/build").get(0).contains("-Dbuild.commit=None "));
+
+        String clean =
+                builds("git init -q; git add LICENSE; " + commit + "scripts/build --force").get(0);
+        String flag = "-Dbuild.commit=" + shell.run("git -C '" + CLONE + "' rev-parse HEAD");
+        assertTrue(clean.contains(flag + " "), clean);
+        assertTrue(
+                builds("echo >>LICENSE; scripts/build --force").get(0).contains(flag + "-dirty "));
+    }
+
+    @Test
     void nothingIsBuiltAgainWithoutAChangeOfAnInput() {
         assertEquals(1, builds("scripts/package").size());
         assertEquals(List.of(), builds("scripts/package; scripts/build"));
