@@ -29,6 +29,20 @@ class ReportTest {
     }
 
     @Test
+    void overlappingRangesHaveNoWinner() {
+        for (String other : List.of("1", "2", "9")) {
+            Samples samples =
+                    new Samples(
+                            List.of(
+                                    "failover\tours\t1",
+                                    "failover\tours\t9",
+                                    "failover\ttheirs\t" + other));
+            String page = new Report(samples).insertInto(PAGE);
+            assertTrue(page.contains("| 1 | level |"), page);
+        }
+    }
+
+    @Test
     void aWorseRowIsAsVisibleAsABetterOneAndASkippedOneIsNamed() {
         Report report =
                 new Report(

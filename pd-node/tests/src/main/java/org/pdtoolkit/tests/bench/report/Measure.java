@@ -17,11 +17,18 @@ record Measure(String key, String theirs, String label, String unit, double fact
                     new Measure(
                             "failover", "tuned", "The same, with pd-server tuned", "s", 1, false),
                     cost("sql kill", "No SQL commit after kill -9 of the leader", "s", 1),
+                    cost("sql vanish", "No SQL commit after the leader's host vanishes", "s", 1),
                     cost("sql pause", "No SQL commit with the leader paused for 20 s", "s", 1),
                     cost("sql transfer", "No SQL commit in a planned leader transfer", "s", 1),
                     cost("sql restart", "No SQL commit after kill -9 and restart of all", "s", 1),
-                    rate("tso rate", "Timestamp requests"),
-                    cost("tso cpu", "CPU per timestamp request", "µs", 1),
+                    latency("warm 1x1 p50", "Timestamp latency, one caller, p50"),
+                    latency("warm 1x1 p99", "Timestamp latency, one caller, p99"),
+                    latency("warm 4x64 p50", "Timestamp latency, 256 callers, p50"),
+                    latency("warm 4x64 p99", "Timestamp latency, 256 callers, p99"),
+                    latency("failover 4x64 p50", "256 callers, first 10 s of a new leader, p50"),
+                    latency("failover 4x64 p99", "256 callers, first 10 s of a new leader, p99"),
+                    rate("tso rate", "Unbatched timestamp requests"),
+                    cost("tso cpu", "CPU per unbatched timestamp request", "µs", 1),
                     rate("get-region rate", "Region lookups"),
                     rate("scan-regions rate", "Scans of 128 regions"),
                     rate("heartbeats rate", "Region heartbeats"),
@@ -43,6 +50,10 @@ record Measure(String key, String theirs, String label, String unit, double fact
 
     private static Measure cost(String key, String label, String unit, double factor) {
         return new Measure(key, "theirs", label, unit, factor, false);
+    }
+
+    private static Measure latency(String key, String label) {
+        return cost("client " + key, label, "ms", 0.001);
     }
 
     private static Measure rate(String key, String label) {

@@ -30,8 +30,10 @@ record Row(Measure measure, Spread ours, Spread theirs) {
         return measure.rate() ? ourValue / theirValue : theirValue / ourValue;
     }
 
+    /** Returns whether the runs show no winner: their ranges overlap, or the medians are close. */
     boolean isLevel() {
-        return advantage() < LEVEL && advantage() > 1 / LEVEL;
+        boolean overlap = ours.min() <= theirs.max() && theirs.min() <= ours.max();
+        return overlap || (advantage() < LEVEL && advantage() > 1 / LEVEL);
     }
 
     boolean isWorse() {
