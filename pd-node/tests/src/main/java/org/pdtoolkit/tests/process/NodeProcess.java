@@ -30,6 +30,8 @@ public final class NodeProcess implements AutoCloseable {
                     "-XX:CompileThresholdScaling=5",
                     "-XX:-UsePerfData",
                     "-Xshare:auto",
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:ArchiveRelocationMode=0",
                     "-Xms48m",
                     "-Xmx256m");
 

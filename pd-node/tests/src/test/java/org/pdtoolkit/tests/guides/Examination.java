@@ -21,7 +21,8 @@ final class Examination {
     /** The host's stores have zones that no rule uses, which these checks always report. */
     private static final Set<String> OF_THE_ZONES = Set.of("tolerance", "labels");
 
-    private static final Duration PAUSE = Duration.ofMillis(300);
+    /** A run of doctor is expensive for the members, which share their cores with other tests. */
+    private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final FaultyHost lab;
 
