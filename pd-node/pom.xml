@@ -18,6 +18,7 @@
 
   <modules>
     <module>units</module>
+    <module>test-support</module>
     <module>raft</module>
     <module>kv</module>
     <module>member</module>
