@@ -108,6 +108,11 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>licenses</directory>
+      <outputDirectory>share/doc/pd-toolkit/licenses</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>monitoring</directory>
       <outputDirectory>share/pd-toolkit/monitoring</outputDirectory>
       <fileMode>0644</fileMode>

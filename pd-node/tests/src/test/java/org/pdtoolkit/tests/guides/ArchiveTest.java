@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +86,33 @@ class ArchiveTest {
                     jar.contains(Packages.VERSION)
                             || notices.contains(":" + library.replace('@', ':') + ")\n  License: "),
                     library + " has no notice");
+        }
+    }
+
+    @Test
+    void everyLibraryComesWithTheTextOfItsLicense() throws IOException {
+        String docs = "unpacked/share/doc/pd-toolkit";
+        assertTrue(shell.run("cat " + docs + "/LICENSE").contains("Apache License"));
+        String texts = shell.run("cat " + docs + "/licenses/*");
+        List<MatchResult> libraries =
+                Pattern.compile("\\(([\\w.-]+):([\\w.-]+):([\\w.-]+)\\)\n  License: (.*)")
+                        .matcher(shell.run("cat " + docs + "/THIRD-PARTY.txt"))
+                        .results()
+                        .toList();
+        assertFalse(libraries.isEmpty());
+        for (MatchResult library : libraries) {
+            if (library.group(4).contains("Apache")
+                    || texts.contains("  " + library.group(1) + " ")) {
+                continue;
+            }
+            String name = library.group(2) + "-" + library.group(3) + ".jar";
+            Path jar = home.resolve(shell.run("find unpacked/lib -name " + name + " -print -quit"));
+            try (ZipFile zip = new ZipFile(jar.toFile())) {
+                assertTrue(
+                        zip.stream()
+                                .anyMatch(entry -> entry.getName().startsWith("META-INF/LICENSE")),
+                        "add the license of " + name + " to pd-node/dist/licenses");
+            }
         }
     }
 
