@@ -50,6 +50,7 @@
     <httpcore5.version>5.4.4</httpcore5.version>
     <jackson.version>2.23.1</jackson.version>
     <jackson-jq.version>1.6.2</jackson-jq.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jjwt.version>0.13.0</jjwt.version>
     <jline.version>4.7.1</jline.version>
@@ -78,6 +79,8 @@
     <test.part>.</test.part>
     <!-- Number of JVMs that run the test classes of a module concurrently. -->
     <test.forks>1</test.forks>
+    <!-- The profile "coverage" sets this. -->
+    <coverage.agent/>
     <!-- Only Linux supports transparent huge pages. A small metaspace would trigger full collections. -->
     <test.jvm.memory>-XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.memory>
     <test.jvm.brief>${test.jvm.memory} -XX:TieredStopAtLevel=1 -Xshare:auto -Dpd.verify=true</test.jvm.brief>
@@ -301,7 +304,7 @@
           <version>3.5.4</version>
           <configuration>
             <!-- Surefire substitutes the fork number in argLine, but not in systemPropertyVariables. -->
-            <argLine>${test.jvm.arguments} -Dtest.fork=${surefire.forkNumber}</argLine>
+            <argLine>@{coverage.agent} ${test.jvm.arguments} -Dtest.fork=${surefire.forkNumber}</argLine>
             <forkCount>${test.forks}</forkCount>
             <reportsDirectory>${project.build.directory}/surefire-reports/${test.part}</reportsDirectory>
             <trimStackTrace>true</trimStackTrace>
@@ -591,6 +594,33 @@
                 <phase>process-sources</phase>
                 <goals>
                   <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Reports what the unit tests of each module cover, in its target/site/jacoco. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <configuration>
+              <propertyName>coverage.agent</propertyName>
+              <includes>
+                <include>org/pdtoolkit/**</include>
+              </includes>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                  <goal>report</goal>
                 </goals>
               </execution>
             </executions>
