@@ -92,7 +92,9 @@ public final class Invocation {
     /** Returns the source of TiDB's tables, which is contacted on first use. */
     public Tidb tidb() {
         if (tidb == null) {
-            tidb = new Tidb(settings.connection(), settings.context().tidb(), hasTimeout());
+            // A script prefers complete names to a quick answer.
+            boolean patient = hasTimeout() || !isForPeople();
+            tidb = new Tidb(settings.connection(), settings.context().tidb(), patient);
         }
         return tidb;
     }
