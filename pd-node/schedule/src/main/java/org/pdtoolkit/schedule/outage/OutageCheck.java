@@ -43,6 +43,7 @@ public final class OutageCheck extends RegionSink {
     private final long heardWithinMillis;
     private final Map<Cause, Tally> tallies = new EnumMap<>(Cause.class);
     private final Set<Long> unconfirmed = new HashSet<>();
+    private final Set<Long> unregistered = new HashSet<>();
     private long affected;
     private boolean needsAsync;
     private BiConsumer<Cause, Region> listener = (cause, region) -> {};
@@ -99,6 +100,13 @@ public final class OutageCheck extends RegionSink {
         List<String> warnings = new ArrayList<>();
         if (facts.replication().degraded()) {
             warnings.add(facts.replication().summary());
+        }
+        for (long id : sorted(unregistered)) {
+            warnings.add(
+                    "store "
+                            + Long.toUnsignedString(id)
+                            + " is unregistered, and counts as down although it may be running;"
+                            + " restart it, so that it registers");
         }
         boolean loses = false;
         boolean keeps = false;
@@ -321,6 +329,9 @@ public final class OutageCheck extends RegionSink {
                     && peers.state(i) == blamed
                     && (cause == Cause.NO_QUORUM || !stops(peers, i))) {
                 tally.stores.add(peers.store(i).id());
+                if (peers.store(i).assessment().is(StoreAssessment.State.UNREGISTERED)) {
+                    unregistered.add(peers.store(i).id());
+                }
             }
         }
         if (tally.count++ < EXAMPLES_MAX) {

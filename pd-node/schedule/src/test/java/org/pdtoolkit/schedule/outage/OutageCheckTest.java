@@ -51,6 +51,14 @@ class OutageCheckTest {
     }
 
     @Test
+    void anUnregisteredStoreIsNotTakenForStopped() {
+        cluster.regions().put(Fixture.region(100, "1*,2,99"));
+        List<String> warnings = snapshot().okToStop(List.of(1L)).warnings();
+        assertEquals(1, warnings.size());
+        assertTrue(warnings.get(0).startsWith("store 99 is unregistered"), warnings::toString);
+    }
+
+    @Test
     void warnsOfTheLastComputeNode() {
         Fixture.store(cluster, 21, Map.of("engine", "tiflash_compute"));
         Fixture.store(cluster, 22, Map.of("engine", "tiflash_compute"));
