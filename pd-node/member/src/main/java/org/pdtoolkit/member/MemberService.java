@@ -22,6 +22,7 @@ import org.pdtoolkit.member.loop.ConsensusLoop;
 import org.pdtoolkit.member.loop.KvService;
 import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.start.ClusterIdentity;
+import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.raft.ChangeType;
 
 /**
@@ -43,6 +44,7 @@ final class MemberService implements MemberChanges {
 
     private final NodeContext context;
     private final ReconfigurationRules rules;
+    private final NodeOptions options;
     private final long self;
     private final Membership membership;
     private final GroupState state;
@@ -52,7 +54,7 @@ final class MemberService implements MemberChanges {
 
     MemberService(
             NodeContext context,
-            ReconfigurationRules rules,
+            NodeOptions options,
             GroupView view,
             Membership membership,
             GroupState state,
@@ -60,7 +62,8 @@ final class MemberService implements MemberChanges {
             KvService kv,
             ConsensusLoop consensus) {
         this.context = context;
-        this.rules = rules;
+        this.options = options;
+        this.rules = options.reconfiguration();
         this.self = view.memberId();
         this.membership = membership;
         this.state = state;
@@ -72,8 +75,28 @@ final class MemberService implements MemberChanges {
     @Override
     public CompletableFuture<List<Member>> list(boolean linearizable) {
         return linearizable
-                ? kv.barrier().thenApply(done -> membership.members())
-                : CompletableFuture.completedFuture(membership.members());
+                ? kv.barrier().thenApply(done -> listed())
+                : CompletableFuture.completedFuture(listed());
+    }
+
+    /**
+     * Returns the members, this one with its name and client URLs even if it has not published them
+     * yet. etcd's Go client replaces its endpoints with the listed URLs, and never recovers if
+     * there are none, as just after a restore or a migration.
+     */
+    private List<Member> listed() {
+        return membership.members().stream()
+                .map(
+                        member ->
+                                member.id() == self
+                                        ? new Member(
+                                                self,
+                                                options.name(),
+                                                member.peerUrls(),
+                                                options.advertiseClientUrls(),
+                                                member.learner())
+                                        : member)
+                .toList();
     }
 
     @Override

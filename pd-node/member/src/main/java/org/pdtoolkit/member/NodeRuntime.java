@@ -182,14 +182,7 @@ public final class NodeRuntime implements AutoCloseable {
         view = new GroupView(identity.memberId(), state, membership, consensus);
         members =
                 new MemberService(
-                        context,
-                        options.reconfiguration(),
-                        view,
-                        membership,
-                        state,
-                        directory,
-                        etcd,
-                        consensus);
+                        context, options, view, membership, state, directory, etcd, consensus);
         promotion = new SelfPromotion(context, options.dataDir(), identity.memberId(), members);
         callbacks.connect(
                 new PeerCallbacks.Parts(

@@ -22,6 +22,7 @@ import org.pdtoolkit.kv.group.MemberChanges.Changed;
 import org.pdtoolkit.kv.group.PeerStatus;
 import org.pdtoolkit.member.group.ReconfigurationRules;
 import org.pdtoolkit.member.start.JoinState;
+import org.pdtoolkit.tests.support.Await;
 
 /** Tests joining as a learner, and moving members to other peer URLs. */
 @Tag("slow")
@@ -61,6 +62,26 @@ class JoinAndMoveTest {
                 .filter(peer -> peer.member().name().equals(name))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void aMemberListsItsOwnClientUrlsBeforeItHasPublishedThem() throws Exception {
+        cluster = new TestCluster(directory, 3, 10_000);
+        NodeRuntime first = cluster.start("m1");
+        cluster.await(() -> first.consensus().members().size() == 3);
+        List<Member> withoutQuorum = get(first.members().list(false));
+        cluster.start("m2");
+        List<Member> elected =
+                Await.success("a quorum", () -> get(first.members().list(true)), failure -> true);
+
+        for (List<Member> members : List.of(withoutQuorum, elected)) {
+            assertEquals(
+                    List.of(cluster.options("m1").advertiseClientUrls()),
+                    members.stream()
+                            .filter(member -> member.name().equals("m1"))
+                            .map(Member::clientUrls)
+                            .toList());
+        }
     }
 
     @Test
