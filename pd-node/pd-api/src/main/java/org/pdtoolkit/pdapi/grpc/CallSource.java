@@ -8,7 +8,8 @@ import org.pdtoolkit.net.port.ForwardedChain;
 
 /** The address of the client of the current call, for diagnostics only: a client can forge it. */
 public final class CallSource {
-    private static final Context.Key<ForwardedChain> CHAIN = Context.key("call source");
+    private static final Context.Key<ForwardedChain> CHAIN =
+            Context.key(CallSource.class.getName());
     private static final Pattern HOST = Pattern.compile("[\\w.:%-]{1,64}");
 
     private CallSource() {}
