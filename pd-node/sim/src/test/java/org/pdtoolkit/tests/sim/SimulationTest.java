@@ -20,7 +20,7 @@ import org.pdtoolkit.config.NodeConfig;
 /** Runs the cluster simulation with many seeds. */
 class SimulationTest {
     private static final int FEW_SEEDS = 5;
-    private static final int SEEDS = Integer.getInteger("sim.seeds", 500);
+    private static final int SEEDS = Integer.getInteger("sim.seeds", 250);
     private static final int LONG_SEEDS = 20_000;
     private static final long LONG_FIRST = 1_000_000;
 
@@ -94,6 +94,7 @@ class SimulationTest {
     @Tag("slow")
     @Tag("long")
     void promisesHoldForLong() {
+        runner.runAll(SEEDS + 1L, SEEDS);
         runner.runAll(LONG_FIRST, LONG_SEEDS);
     }
 

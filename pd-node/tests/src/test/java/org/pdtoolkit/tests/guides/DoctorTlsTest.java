@@ -1,13 +1,42 @@
 package org.pdtoolkit.tests.guides;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the faults under mutual TLS, and adds those of certificates. */
+/**
+ * Runs the faults under mutual TLS, and adds those of certificates. CI runs the slowest faults only
+ * in plaintext.
+ */
 class DoctorTlsTest extends DoctorFaults {
     @Override
     boolean tls() {
         return true;
+    }
+
+    @Test
+    @Tag("long")
+    @Order(Integer.MAX_VALUE - 2)
+    @Override
+    void theCorruptAlarm() throws Exception {
+        super.theCorruptAlarm();
+    }
+
+    @Test
+    @Tag("long")
+    @Order(Integer.MAX_VALUE - 1)
+    @Override
+    void aLeftoverLearner() {
+        super.aLeftoverLearner();
+    }
+
+    @Test
+    @Tag("long")
+    @Order(Integer.MAX_VALUE)
+    @Override
+    void deadStoresAndARangeHoleUnderANewLeader() throws Exception {
+        super.deadStoresAndARangeHoleUnderANewLeader();
     }
 
     @Test
