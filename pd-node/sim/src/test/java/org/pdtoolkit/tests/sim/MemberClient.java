@@ -198,7 +198,7 @@ final class MemberClient extends Client {
                     if (failure == null) {
                         world.count("op.member list");
                         world.check(
-                                history.isSince(known, list),
+                                history.isListedSince(known, list, target),
                                 () ->
                                         target.name
                                                 + " lists members of before "

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.StoredGroup;
@@ -97,6 +98,25 @@ final class MemberHistory {
     boolean isSince(long index, List<Member> list) {
         return versions.tailMap(versions.floorKey(index)).values().stream()
                 .anyMatch(version -> version.members().equals(list));
+    }
+
+    /**
+     * Like {@link #isSince}, for a list in which the responder must have filled in its own entry.
+     */
+    boolean isListedSince(long index, List<Member> list, Node responder) {
+        List<String> urls = List.of(SimulationOptions.clientUrlOf(responder.address));
+        UnaryOperator<Member> listed =
+                member ->
+                        member.id() == responder.memberId()
+                                ? new Member(
+                                        member.id(),
+                                        responder.name,
+                                        member.peerUrls(),
+                                        urls,
+                                        member.learner())
+                                : member;
+        return versions.tailMap(versions.floorKey(index)).values().stream()
+                .anyMatch(version -> version.members().stream().map(listed).toList().equals(list));
     }
 
     // ---- stored member lists ------------------------------------------------------------------
