@@ -40,7 +40,12 @@ final class Workloads {
             case "tso" ->
                     of(
                             PDGrpc.getTsoMethod(),
-                            () -> TsoRequest.newBuilder().setHeader(header).setCount(1).build(),
+                            () ->
+                                    TsoRequest.newBuilder()
+                                            .setHeader(header)
+                                            .setCount(1)
+                                            .setDcLocation("global")
+                                            .build(),
                             response -> TsoResponse.parseFrom(response).getCount() == 1);
             case "get-region" ->
                     of(

@@ -21,7 +21,7 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
 
 /**
  * Sends timestamp requests, writes and reads to a node while {@code scripts/class-data} records the
- * JVM's profile for the AOT cache (Java 24 and later).
+ * classes that it loads, and its profile for the AOT cache (Java 24 and later).
  */
 final class TrainingClient {
     private static final Pattern ID = Pattern.compile("\"id\": *([0-9]+)");
@@ -47,7 +47,12 @@ final class TrainingClient {
                 Workload.of(
                         PDGrpc.getTsoMethod(),
                         1,
-                        () -> TsoRequest.newBuilder().setHeader(header).setCount(1).build(),
+                        () ->
+                                TsoRequest.newBuilder()
+                                        .setHeader(header)
+                                        .setCount(1)
+                                        .setDcLocation("global")
+                                        .build(),
                         response -> TsoResponse.parseFrom(response).hasTimestamp()));
         send(
                 url,

@@ -16,6 +16,9 @@ final class TsoMessages {
      */
     static final int ANSWER_BYTES_MAX = 64;
 
+    /** The dc-location with which clients request global timestamps. */
+    static final String GLOBAL = "global";
+
     /** Protobuf tags: the field number and the wire type. */
     private static final int HEADER = 0x0a;
 
@@ -24,6 +27,7 @@ final class TsoMessages {
     private static final int CALLER_ID = 0x1a;
     private static final int CALLER_COMPONENT = 0x22;
     private static final int COUNT = 0x10;
+    private static final int DC_LOCATION = 0x1a;
     private static final int TIMESTAMP = 0x1a;
     private static final int PHYSICAL = 0x08;
     private static final int LOGICAL = 0x10;
@@ -65,6 +69,8 @@ final class TsoMessages {
                 readHeader();
             } else if (field == COUNT) {
                 count = number() & 0xffff_ffffL;
+            } else if (field == DC_LOCATION) {
+                readLocation();
             } else {
                 failed = true;
             }
@@ -85,6 +91,15 @@ final class TsoMessages {
             }
         }
         failed |= at != last;
+    }
+
+    /** Accepts only the global allocator, which PD's Go client may name in every request. */
+    private void readLocation() {
+        int length = length();
+        failed |= length != GLOBAL.length();
+        for (int i = 0; i < GLOBAL.length() && !failed; i++) {
+            failed = in.getByte(at++) != GLOBAL.charAt(i);
+        }
     }
 
     private void skip(int bytes) {

@@ -42,9 +42,6 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
 final class TsoStream implements StreamObserver<TsoRequest> {
     static final int TRIES_MAX = 10;
 
-    /** The dc-location with which clients request global timestamps. */
-    private static final String GLOBAL = "global";
-
     static final long RETRY_PAUSE_MILLIS = 50;
 
     private final PdCluster cluster;
@@ -230,7 +227,7 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     private boolean isLocal(TsoRequest request) {
         return !request.getDcLocationBytes().isEmpty()
                 && datacentres.localTsoEnabled()
-                && !request.getDcLocation().equals(GLOBAL);
+                && !request.getDcLocation().equals(TsoMessages.GLOBAL);
     }
 
     private void serveLocal(TsoRequest request, long count) {

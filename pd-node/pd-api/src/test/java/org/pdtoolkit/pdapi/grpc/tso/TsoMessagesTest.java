@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
@@ -32,7 +33,12 @@ class TsoMessagesTest {
         if (random.nextBoolean()) {
             header.setSenderId(number()).setCallerId("tidb").setCallerComponent("é");
         }
-        return TsoRequest.newBuilder().setHeader(header).setCount((int) number()).build();
+        // PD's Go client 6.5 to 8.5.2 names the global allocator. TiKV and 8.5.7 name none.
+        return TsoRequest.newBuilder()
+                .setHeader(header)
+                .setCount((int) number())
+                .setDcLocation(random.nextBoolean() ? "global" : "")
+                .build();
     }
 
     private boolean read(byte[] bytes) {
@@ -63,7 +69,9 @@ class TsoMessagesTest {
 
     @Test
     void otherMessagesAreLeftToOthers() {
-        assertFalse(read(request().toBuilder().setDcLocation("dc-1").build().toByteArray()));
+        for (String other : List.of("dc-1", "globa", "global2", "Global", "globaL")) {
+            assertFalse(read(request().toBuilder().setDcLocation(other).build().toByteArray()));
+        }
         for (int i = 0; i < MESSAGES; i++) {
             byte[] bytes = request().toByteArray();
             byte[] broken = new byte[random.nextInt(bytes.length + 1)];
