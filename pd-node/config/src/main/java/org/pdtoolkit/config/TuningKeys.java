@@ -16,9 +16,7 @@ final class TuningKeys {
                     .defaults("true")
                     .doc(
                             "Warm up the JVM of a follower for its first term as leader: load the"
-                                    + " cluster's records once and, with at least 10,000 regions,"
-                                    + " run synthetic region heartbeats. Those cost a few seconds"
-                                    + " of CPU.")
+                                    + " cluster's records once.")
                     .register(LIST::add);
 
     static final ConfigKey<Boolean> TSO_FAST_PATH =

@@ -26,7 +26,6 @@ import org.pdtoolkit.cluster.replication.ReplicationMode;
 import org.pdtoolkit.cluster.settings.TemporarySettings;
 import org.pdtoolkit.cluster.store.ClusterTimestamps;
 import org.pdtoolkit.cluster.store.StoreDirectory;
-import org.pdtoolkit.cluster.warmup.WarmUp;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.StoreSnapshot;
@@ -102,9 +101,6 @@ final class ClusterWiring implements Wiring {
     private final BackgroundPool surveys =
             new BackgroundPool("region-survey", 1, SURVEYS_WAITING_MAX);
 
-    /** Whether the JVM warm-up has started. Accessed only by the timer thread. */
-    private boolean warm;
-
     /** Whether this process has loaded the cluster's records, as leader or as a rehearsal. */
     private volatile boolean recordsLoaded;
 
@@ -113,8 +109,6 @@ final class ClusterWiring implements Wiring {
      * has been repaired. Accessed only by the "regions" thread.
      */
     private Set<String> reportedKeys = Set.of();
-
-    private volatile boolean stopped;
 
     ClusterWiring(NodeContext node, PlacementDriver placement, ReplicatedKv store, History events) {
         this.node = node;
@@ -307,7 +301,6 @@ final class ClusterWiring implements Wiring {
         node.threads().every(UNREADABLE_KEYS_INTERVAL, () -> cluster.query(this::reportUnreadable));
         if (node.config().warmUp()) {
             every(WARM_UP_MILLIS, this::rehearseTerm);
-            every(WARM_UP_MILLIS, this::warmUp);
         }
     }
 
@@ -326,16 +319,6 @@ final class ClusterWiring implements Wiring {
                                         ClusterReaders.rehearse(
                                                 local, keys, SystemClock.INSTANCE::wallMillis))
                         .thenAccept(state -> state.ifPresent(loaded -> recordsLoaded = true));
-    }
-
-    /** Starts the JVM warm-up of heartbeat handling, once this member has a use for it. */
-    private void warmUp() {
-        if (!warm
-                && disk.loaded().isDone()
-                && WarmUp.isUseful(placement.promoted(), cluster.regions().size())) {
-            warm = true;
-            WarmUp.start(() -> stopped, cluster::regions);
-        }
     }
 
     private Void reportUnreadable(Scheduling state) {
@@ -358,7 +341,6 @@ final class ClusterWiring implements Wiring {
 
     @Override
     public void stop() {
-        stopped = true;
         disk.stop(STOP_MILLIS);
     }
 

@@ -1,2 +1,0 @@
-/** The JVM warm-up for region heartbeats, which {@code --warm-up=false} turns off. */
-package org.pdtoolkit.cluster.warmup;
