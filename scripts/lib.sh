@@ -148,6 +148,8 @@ find_node_flags() {
     jvm_flags+=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=1)
     # By default Netty tracks one buffer in 128 for leaks, which costs two stack traces each.
     jvm_flags+=(-Dio.netty.leakDetection.level=disabled)
+    # Netty's flight recorder events cannot be archived, and slow down the start.
+    jvm_flags+=(-Dio.netty.jfr.enabled=false)
     # The AOT cache of newer JVMs also holds method profiles, so hot methods are compiled at once.
     if ((java_major >= 24)); then
         add_common_flags "$dist/pd-node.jsa" AOTCache

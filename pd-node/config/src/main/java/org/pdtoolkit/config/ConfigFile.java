@@ -2,7 +2,6 @@ package org.pdtoolkit.config;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,7 +52,7 @@ public final class ConfigFile {
                         "configuration file " + file + " is larger than 1 MiB");
             }
             String text = TextFile.decode(content);
-            root = isYaml(file) ? new YAMLMapper().readTree(text) : new TomlMapper().readTree(text);
+            root = isYaml(file) ? new YAMLMapper().readTree(text) : TomlTree.read(text);
         } catch (JacksonException e) {
             String where = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
             throw new ConfigValueException(

@@ -2,13 +2,13 @@ package org.pdtoolkit.server;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.ZipFile;
-import org.pdtoolkit.bytes.Bytes;
 
 /**
  * Identifies the build, in place of PD's Git commit. A build may have changes or no commit, so the
@@ -34,8 +34,9 @@ final class BuildId {
         for (File jar : jars) {
             // Reads only the directory, which has a checksum of each entry.
             try (ZipFile zip = new ZipFile(jar)) {
-                zip.stream()
-                        .forEach(entry -> checksum.update(Bytes.ofLong(entry.getCrc()).toArray()));
+                ByteBuffer checksums = ByteBuffer.allocate(Long.BYTES * zip.size());
+                zip.stream().forEach(entry -> checksums.putLong(entry.getCrc()));
+                checksum.update(checksums.array());
             } catch (IOException e) {
                 return PlacementWiring.NO_BUILD;
             }

@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import org.pdtoolkit.cluster.settings.ConfigItems;
 import org.pdtoolkit.cluster.settings.ControllerSettings;
 import org.pdtoolkit.cluster.settings.ReplicatedConfig;
+import org.pdtoolkit.cluster.settings.WholeConfig;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
@@ -44,7 +45,8 @@ final class SettingsWiring implements Wiring {
                         kv,
                         cluster.temporarySettings(),
                         SystemClock.INSTANCE::wallMillis);
-        NodeConfigView defaults = new NodeConfigView(defaultConfig(), () -> "info");
+        WholeConfig defaults =
+                document -> new NodeConfigView(Defaults.CONFIG, () -> "info").whole(document);
         ConfigItems items =
                 new ConfigItems(
                         config, new ControllerSettings(kv), defaults, this::clientUrls, logLevel);
@@ -62,6 +64,11 @@ final class SettingsWiring implements Wiring {
         return placement.leadership().members().stream()
                 .flatMap(member -> member.clientUrls().stream())
                 .toList();
+    }
+
+    /** Parses the default configuration on first use. */
+    private static final class Defaults {
+        static final NodeConfig CONFIG = defaultConfig();
     }
 
     private static NodeConfig defaultConfig() {

@@ -2,8 +2,11 @@ package org.pdtoolkit.etcdapi.gateway;
 
 import io.grpc.Attributes;
 import io.grpc.BindableService;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerStreamTracer;
 import io.grpc.ServerTransportFilter;
@@ -25,21 +28,42 @@ import org.pdtoolkit.net.work.BackgroundPool;
 public final class LocalServices implements AutoCloseable {
     private static final int THREADS = 2;
 
-    private final Server server;
-    private final ManagedChannel channel;
-    private final BackgroundPool threads;
+    private final List<BindableService> services;
+    private final List<? extends ServerStreamTracer.Factory> tracers;
 
-    private LocalServices(Server server, ManagedChannel channel, BackgroundPool threads) {
-        this.server = server;
-        this.channel = channel;
-        this.threads = threads;
+    // The queue needs no limit: the number of connections is limited, and each has one request
+    // at a time.
+    private final BackgroundPool threads =
+            new BackgroundPool("json-gateway", THREADS, Integer.MAX_VALUE);
+
+    /** Both are null until the first call, which most members never get. */
+    private Server server;
+
+    private ManagedChannel channel;
+    private boolean closed;
+
+    private LocalServices(
+            List<BindableService> services, List<? extends ServerStreamTracer.Factory> tracers) {
+        this.services = List.copyOf(services);
+        this.tracers = List.copyOf(tracers);
     }
 
     public static LocalServices open(
             List<BindableService> services, List<? extends ServerStreamTracer.Factory> tracers) {
-        // The queue needs no limit: the number of connections is limited, and each has one request
-        // at a time.
-        BackgroundPool threads = new BackgroundPool("json-gateway", THREADS, Integer.MAX_VALUE);
+        return new LocalServices(services, tracers);
+    }
+
+    private synchronized Channel started() {
+        if (channel == null) {
+            start();
+            if (closed) {
+                close();
+            }
+        }
+        return channel;
+    }
+
+    private void start() {
         String name = InProcessServerBuilder.generateName();
         InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor();
         builder.addTransportFilter(
@@ -51,24 +75,33 @@ public final class LocalServices implements AutoCloseable {
                 });
         services.forEach(builder::addService);
         tracers.forEach(builder::addStreamTracerFactory);
-        Server server = builder.build();
+        server = builder.build();
         try {
             server.start();
         } catch (IOException e) {
             throw new IllegalStateException("cannot start the in-process gRPC server", e);
         }
-        return new LocalServices(
-                server,
+        channel =
                 InProcessChannelBuilder.forName(name)
                         // The cause of a status holds the code and hint of a catalogue error.
                         .propagateCauseWithStatus(true)
                         .executor(threads.executor())
-                        .build(),
-                threads);
+                        .build();
     }
 
     public Channel channel() {
-        return channel;
+        return new Channel() {
+            @Override
+            public <Q, A> ClientCall<Q, A> newCall(
+                    MethodDescriptor<Q, A> method, CallOptions options) {
+                return started().newCall(method, options);
+            }
+
+            @Override
+            public String authority() {
+                return started().authority();
+            }
+        };
     }
 
     public Executor executor() {
@@ -76,9 +109,12 @@ public final class LocalServices implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        channel.shutdownNow();
-        server.shutdownNow();
+    public synchronized void close() {
+        closed = true;
+        if (channel != null) {
+            channel.shutdownNow();
+            server.shutdownNow();
+        }
         threads.shutdown();
     }
 }

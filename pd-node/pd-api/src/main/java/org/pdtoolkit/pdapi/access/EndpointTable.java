@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.pdtoolkit.cluster.access.Role;
 import org.pdtoolkit.net.rest.Router;
@@ -49,10 +50,14 @@ public final class EndpointTable {
     private static final Rule NO_ROW =
             new Rule(false, Set.of(), Effect.WRITE, false, false, false, false);
     private static final Set<String> FLAGS = Set.of("audit", "keys", "self", "local");
+    private static final Pattern SEPARATOR = Pattern.compile(" \\| ");
     private static final EndpointTable TABLE = new EndpointTable(ApiRoute.lines("endpoints.txt"));
 
     private final Map<String, Rule> rules = new HashMap<>();
     private final Map<String, ApiRoute> routes = new LinkedHashMap<>();
+
+    /** The rules by their roles and flags, which most rows share. */
+    private final Map<List<String>, Rule> parsed = new HashMap<>();
 
     /**
      * Parses a table.
@@ -71,7 +76,7 @@ public final class EndpointTable {
                     details.put(words[0], words[1]);
                 } else {
                     details = new HashMap<>();
-                    addRow(group, line.split(" \\| ", 4), Collections.unmodifiableMap(details));
+                    addRow(group, SEPARATOR.split(line, 4), Collections.unmodifiableMap(details));
                 }
             } catch (RuntimeException e) {
                 throw new IllegalStateException(
@@ -111,7 +116,10 @@ public final class EndpointTable {
             throw new IllegalArgumentException(
                     "expected ENDPOINT | ROLES | FLAGS, and for a route also | summary");
         }
-        Rule rule = rule(cells[1], List.of(cells[2].split(" ")));
+        Rule rule =
+                parsed.computeIfAbsent(
+                        List.of(cells[1], cells[2]),
+                        text -> rule(cells[1], List.of(cells[2].split(" "))));
         if (rpc) {
             addRule(cells[0], rule);
             return;
