@@ -19,6 +19,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
+import org.pdtoolkit.wire.pdpb.AllocIDResponse;
 import org.pdtoolkit.wire.pdpb.BootstrapRequest;
 import org.pdtoolkit.wire.pdpb.PutStoreRequest;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
@@ -92,12 +93,13 @@ final class LiveServer implements TrialServer {
 
     @Override
     public long allocateIds(int count) {
+        return ClusterBootstrap.consecutiveIds(count, this::allocate);
+    }
+
+    private AllocIDResponse allocate(int count) {
         AllocIDRequest.Builder request = AllocIDRequest.newBuilder().setCount(count);
-        long last =
-                session.callWithRetry(
-                                calls -> calls.allocID(request.setHeader(session.header()).build()))
-                        .getId();
-        return last - count + 1;
+        return session.callWithRetry(
+                calls -> calls.allocID(request.setHeader(session.header()).build()));
     }
 
     @Override
