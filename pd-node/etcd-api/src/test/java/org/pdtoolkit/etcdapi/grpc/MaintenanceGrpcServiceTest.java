@@ -236,7 +236,8 @@ class MaintenanceGrpcServiceTest {
                 new ClientCall.Listener<>() {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        ends.add(status.getCode() + ": " + status.getDescription());
+                        String cause = status.getCause() == null ? "" : ": " + status.getCause();
+                        ends.add(status.getCode() + ": " + status.getDescription() + cause);
                     }
                 },
                 new Metadata());
