@@ -10,7 +10,6 @@ import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import java.util.logging.Level;
@@ -42,9 +41,6 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
         STREAM_LOG.setLevel(Level.SEVERE);
         MESSAGE_LOG.setLevel(Level.SEVERE);
     }
-
-    /** Maximum number of flushes to coalesce. */
-    private static final int FLUSHES_MAX = 64;
 
     private final ConnectionSetup setup;
 
@@ -102,7 +98,7 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
                         sniffer.name(),
                         null,
                         InternalProtocolNegotiators.grpcNegotiationHandler(grpc))
-                .addAfter(sniffer.name(), null, new FlushConsolidationHandler(FLUSHES_MAX, true))
+                .addAfter(sniffer.name(), null, new DeferredFlush())
                 .addAfter(sniffer.name(), null, frames);
         sniffer.fireUserEventTriggered(
                 InternalProtocolNegotiationEvent.withAttributes(

@@ -307,4 +307,31 @@ class UnaryFastPathTest {
         assertEquals("cancelled true", events.take());
         assertEquals(Set.of(true), Set.copyOf(direct));
     }
+
+    /** So many responses are ready at once that the channel becomes unwritable within a frame. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void everyCallOfABurstGetsItsOwnResponse(boolean fast) throws Exception {
+        open(fast, 0);
+        int calls = 500;
+        List<Runnable> replies = new ArrayList<>();
+        service =
+                (call, request) -> {
+                    replies.add(() -> reply(call, request));
+                    if (replies.size() == calls) {
+                        replies.forEach(Runnable::run);
+                        replies.clear();
+                    }
+                };
+        Random random = new Random(1);
+        for (int burst = 0; burst < 20; burst++) {
+            List<BytesValue> requests =
+                    random.ints(calls, 0, 600).mapToObj(UnaryFastPathTest::bytes).toList();
+            List<Future<BytesValue>> responses = requests.stream().map(this::begin).toList();
+            for (int i = 0; i < calls; i++) {
+                assertEquals(requests.get(i), responses.get(i).get());
+            }
+        }
+        assertEquals(1, connections.size());
+    }
 }
