@@ -34,8 +34,6 @@ final class MeteredFlowController implements Http2RemoteFlowController {
             delegate.addFlowControlled(stream, new MeteredFrame(frame, usage));
         } else {
             frame.error(channelHandlerContext(), usage.exhausted(ClientMemory.BUFFERS));
-            // Netty would keep the queue until the reset is written, which a stalled socket delays.
-            stream.close();
         }
     }
 

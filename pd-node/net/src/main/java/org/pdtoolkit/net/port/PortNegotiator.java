@@ -103,5 +103,6 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
         sniffer.fireUserEventTriggered(
                 InternalProtocolNegotiationEvent.withAttributes(
                         InternalProtocolNegotiationEvent.getDefault(), attributes.build()));
+        CloseOnReset.install(grpc);
     }
 }

@@ -32,8 +32,9 @@ final class ResetAfterTrailers extends Http2ConnectionAdapter {
 
     private void reset(ChannelHandlerContext context, Http2Stream stream) {
         if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
-            grpc.resetStream(
-                    context, stream.id(), Http2Error.NO_ERROR.code(), context.newPromise());
+            grpc.encoder()
+                    .writeRstStream(
+                            context, stream.id(), Http2Error.NO_ERROR.code(), context.newPromise());
             context.flush();
         }
     }

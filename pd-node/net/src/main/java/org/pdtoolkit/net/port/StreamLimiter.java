@@ -148,7 +148,6 @@ final class StreamLimiter extends Http2FrameListenerDecorator {
                     && ClientMemory.BUFFERS.usedBytes() > ClientMemory.BUFFERS.limitBytes() / 2) {
                 accounts.buffers().recordRefusal();
                 grpc.onError(context, true, usage.exhausted(ClientMemory.BUFFERS));
-                usage.stream.close();
             }
         }
         scheduleCheck();
