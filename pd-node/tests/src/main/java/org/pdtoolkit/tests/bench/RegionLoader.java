@@ -31,7 +31,7 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
  * Bootstraps a new pd-node or PD, and reports regions with three peers and keys as long as TiDB's
  * row keys. The stores are in three zones, and each region has a peer in each zone.
  */
-final class RegionLoader {
+public final class RegionLoader {
     private static final int REPLICAS = 3;
     private static final long FIRST_ID = 100;
     static final long FIRST_TABLE = 100;
@@ -57,7 +57,7 @@ final class RegionLoader {
     }
 
     /** Fills a cluster of three stores. They are balanced, so neither server schedules anything. */
-    static RegionLoader fill(Channel channel, int regions)
+    public static RegionLoader fill(Channel channel, int regions)
             throws InterruptedException, StatusException {
         return fill(channel, regions, REPLICAS);
     }
@@ -90,7 +90,7 @@ final class RegionLoader {
         }
     }
 
-    RequestHeader header() {
+    public RequestHeader header() {
         return header;
     }
 
@@ -181,7 +181,7 @@ final class RegionLoader {
     }
 
     /** Returns a heartbeat. The last region of each store has the round in its epoch. */
-    RegionHeartbeatRequest heartbeat(int index) {
+    public RegionHeartbeatRequest heartbeat(int index) {
         int changes = (round + index / stores % 3) / 3;
         Region.Builder region =
                 Region.newBuilder()
