@@ -19,8 +19,8 @@
     <!-- One fork can compute while the other waits for its nodes. With more forks on two cores, nodes
          get too little CPU to keep their leases. -->
     <test.process.forks>2</test.process.forks>
-    <test.without.jars>**/structure/*Test.java, **/docs/*Test.java, **/report/*Test.java, **/bench/**/*Test.java,
-      **/DeviationsTest.java</test.without.jars>
+    <test.without.jars>**/structure/*Test.java, **/docs/*Test.java, **/report/*Test.java,
+      **/ResourceReportTest.java, **/SoakChecksTest.java, **/DeviationsTest.java</test.without.jars>
     <test.smoke>**/SmokeTest.java</test.smoke>
     <test.tikv>**/tikv/*Test.java</test.tikv>
     <test.recorded>**/GoldenTest.java</test.recorded>

@@ -13,11 +13,11 @@ import org.pdtoolkit.wire.meta_storagepb.GetRequest;
 import org.pdtoolkit.wire.meta_storagepb.GetResponse;
 import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
 import org.pdtoolkit.wire.meta_storagepb.PutRequest;
+import org.pdtoolkit.wire.meta_storagepb.ResponseHeader;
 
 /** Writes numbered keys through the leader and records which writes were acknowledged. */
 public final class KvWriter implements AutoCloseable {
     private static final AtomicInteger WRITERS = new AtomicInteger();
-    private static final int CALL_MILLIS = 1_000;
     private static final long PAUSE_NANOS = 6_000_000;
     private static final long RETRY_NANOS = 60_000_000;
 
@@ -56,17 +56,23 @@ public final class KvWriter implements AutoCloseable {
     }
 
     private boolean put(String url, int number) {
+        long start = System.nanoTime();
         try {
             PutRequest request =
                     PutRequest.newBuilder().setKey(key(number)).setValue(value(number)).build();
-            return !MetaStorageGrpc.newBlockingStub(endpoints.channel(url))
-                    .withDeadlineAfter(CALL_MILLIS, TimeUnit.MILLISECONDS)
-                    .put(request)
-                    .getHeader()
-                    .hasError();
+            ResponseHeader header =
+                    MetaStorageGrpc.newBlockingStub(endpoints.channel(url))
+                            .withDeadlineAfter(endpoints.loadTimeoutMillis(), TimeUnit.MILLISECONDS)
+                            .put(request)
+                            .getHeader();
+            if (header.hasError()) {
+                endpoints.failures().onFailure("a write", start, header.getError().toString());
+            }
+            return !header.hasError();
         } catch (StatusRuntimeException e) {
             // Count the write as unacknowledged and do not retry it; it may or may not have been
             // applied.
+            endpoints.failures().onFailure("a write", start, e.toString());
             return false;
         }
     }
@@ -108,7 +114,7 @@ public final class KvWriter implements AutoCloseable {
     public void close() {
         running = false;
         try {
-            thread.join(TimeUnit.SECONDS.toMillis(10));
+            thread.join(endpoints.loadTimeoutMillis() + TimeUnit.SECONDS.toMillis(10));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -27,8 +27,15 @@ public final class PdEndpoints implements AutoCloseable {
     private final Optional<TlsFiles> tls;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
+    private volatile FailureListener failures = (call, startNanos, error) -> {};
+    private volatile Duration loadTimeout = Duration.ofSeconds(1);
     private volatile boolean quiet;
     private volatile long pauseNanosMin;
+
+    /** Receives the failed calls of load generators, from any thread. */
+    public interface FailureListener {
+        void onFailure(String call, long startNanos, String error);
+    }
 
     public PdEndpoints(List<String> urls) {
         this(urls, Optional.empty());
@@ -128,6 +135,21 @@ public final class PdEndpoints implements AutoCloseable {
     public PdEndpoints paced(Duration pause) {
         pauseNanosMin = pause.toNanos();
         return this;
+    }
+
+    /** Makes the load generators wait this long for a response, and report each failed call. */
+    public PdEndpoints reportingTo(FailureListener listener, Duration timeout) {
+        failures = listener;
+        loadTimeout = timeout;
+        return this;
+    }
+
+    FailureListener failures() {
+        return failures;
+    }
+
+    long loadTimeoutMillis() {
+        return loadTimeout.toMillis();
     }
 
     /**

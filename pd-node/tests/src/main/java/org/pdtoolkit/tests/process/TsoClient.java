@@ -24,7 +24,6 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
 public final class TsoClient implements AutoCloseable {
     private static final int LOGICAL_BITS = 18;
     private static final int COUNT_MAX = 64;
-    private static final int ANSWER_MILLIS = 1_000;
     private static final long RETRY_NANOS = 60_000_000;
     private static final long EAGER_RETRY_NANOS = 20_000_000;
 
@@ -154,10 +153,11 @@ public final class TsoClient implements AutoCloseable {
                                 .setCount(count)
                                 .setDcLocation(datacentre)
                                 .build());
-                Answer answer = answers.poll(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+                Answer answer = answers.poll(endpoints.loadTimeoutMillis(), TimeUnit.MILLISECONDS);
                 long end = System.nanoTime();
                 if (answer == null || answer.failure() != null) {
                     lastError = answer == null ? "no response" : answer.failure().toString();
+                    endpoints.failures().onFailure("a timestamp request", start, lastError);
                     break;
                 }
                 record(answer.response(), count, start, end);
@@ -212,7 +212,7 @@ public final class TsoClient implements AutoCloseable {
     public void close() {
         running = false;
         try {
-            thread.join(TimeUnit.SECONDS.toMillis(10));
+            thread.join(endpoints.loadTimeoutMillis() + TimeUnit.SECONDS.toMillis(10));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

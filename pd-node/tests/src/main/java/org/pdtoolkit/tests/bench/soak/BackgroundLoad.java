@@ -4,17 +4,17 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** Repeats steps, each on its own thread, and counts the calls that fail during faults. */
+/** Repeats steps, each on its own thread, and reports the calls that fail. */
 final class BackgroundLoad implements AutoCloseable {
     private final Violations violations;
     private final List<Thread> threads = new ArrayList<>();
-    private final AtomicLong failures = new AtomicLong();
+    private final FailedCalls failures;
     private volatile boolean running = true;
 
-    BackgroundLoad(Violations violations) {
+    BackgroundLoad(Violations violations, FailedCalls failures) {
+        this.failures = failures;
         this.violations = violations;
     }
 
@@ -29,11 +29,12 @@ final class BackgroundLoad implements AutoCloseable {
     private void run(String name, long pauseMillis, SoakCluster.Calls step) {
         long succeededAt = System.nanoTime();
         while (running) {
+            long start = System.nanoTime();
             try {
                 step.run();
                 succeededAt = System.nanoTime();
             } catch (IOException | StatusRuntimeException e) {
-                failures.incrementAndGet();
+                failures.onFailure(name, start, e.toString());
                 if (System.nanoTime() - succeededAt > SoakCluster.PATIENCE.toNanos()) {
                     violations.add(name + " keeps failing: " + e.getMessage());
                     succeededAt = System.nanoTime();
@@ -41,10 +42,6 @@ final class BackgroundLoad implements AutoCloseable {
             }
             LockSupport.parkNanos(pauseMillis * 1_000_000);
         }
-    }
-
-    long failures() {
-        return failures.get();
     }
 
     /** Waits for the steps in progress. */

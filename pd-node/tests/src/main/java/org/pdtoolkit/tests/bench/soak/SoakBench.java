@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /** The entry point of {@code scripts/bench/soak}, which validates the arguments. */
 public final class SoakBench {
@@ -22,7 +23,8 @@ public final class SoakBench {
                         Duration.ofMinutes(Long.parseLong(arguments[3])),
                         Duration.ofSeconds(Long.parseLong(arguments[4])),
                         Long.parseLong(arguments[5]),
-                        Files.createDirectories(Path.of(arguments[6])));
+                        Files.createDirectories(Path.of(arguments[6])),
+                        List.of());
         // After an interrupt, leave no member behind, not even a paused one.
         Runtime.getRuntime()
                 .addShutdownHook(
@@ -33,7 +35,7 @@ public final class SoakBench {
                                                 .forEach(ProcessHandle::destroyForcibly)));
         boolean passed;
         try (SoakRun run = new SoakRun(options)) {
-            passed = run.run();
+            passed = run.run().isEmpty();
         }
         System.exit(passed ? 0 : 1);
     }

@@ -38,7 +38,7 @@ final class SoakCluster implements AutoCloseable {
     /** How long the cluster may take for anything. Only a longer wait is a violation. */
     static final Duration PATIENCE = Duration.ofMinutes(10);
 
-    private static final int CALL_SECONDS = 10;
+    static final int CALL_SECONDS = 20;
     private static final long RETRY_NANOS = 250_000_000;
 
     /**
@@ -58,6 +58,8 @@ final class SoakCluster implements AutoCloseable {
                     "h2", "cache-bytes=1048576,journal-bytes=1048576,compact-bytes=1048576");
 
     private final LocalCluster local;
+    private final FailedCalls failures;
+    private final List<LogPipe> logs = new ArrayList<>();
     private final Map<String, DelayProxy> proxies = new TreeMap<>();
 
     /** The first of the ports of the proxies, which the members advertise as their peer ports. */
@@ -65,7 +67,10 @@ final class SoakCluster implements AutoCloseable {
 
     private volatile RequestHeader header = RequestHeader.getDefaultInstance();
 
-    SoakCluster(String storage, boolean localTso, Path directory) throws IOException {
+    SoakCluster(SoakRun.Options options, FailedCalls failures) throws IOException {
+        this.failures = failures;
+        String storage = options.storage();
+        Path directory = options.directory();
         StringJoiner initial = new StringJoiner(",", "--initial-cluster=", "");
         // Occupy the ports of the proxies while the cluster chooses its own.
         List<ServerSocket> reserved = new ArrayList<>();
@@ -76,7 +81,8 @@ final class SoakCluster implements AutoCloseable {
         List<String> flags = new ArrayList<>(FLAGS);
         flags.add(initial.toString());
         flags.add("--storage-options=" + STORAGE_OPTIONS.get(storage));
-        flags.add("--enable-local-tso=" + localTso);
+        flags.add("--enable-local-tso=" + options.localTso());
+        flags.addAll(options.flags());
         local =
                 new LocalCluster(
                         Collections.nCopies(MEMBERS.size(), storage),
@@ -91,10 +97,12 @@ final class SoakCluster implements AutoCloseable {
                                         "-XX:MarkSweepDeadRatio=0",
                                         "-XX:+ExitOnOutOfMemoryError",
                                         "-Dio.netty.leakDetection.level=simple"));
+        observed(local.endpoints());
         for (ServerSocket socket : reserved) {
             socket.close();
         }
         for (String member : MEMBERS) {
+            logs.add(new LogPipe(directory.resolve(member).resolve("log")));
             // A member's peer port follows its client port.
             int peerPort = URI.create(local.clientUrl(member)).getPort() + 1;
             proxies.put(member, new DelayProxy(proxyPort(member), peerPort, 0));
@@ -141,6 +149,11 @@ final class SoakCluster implements AutoCloseable {
         return local.endpoints();
     }
 
+    /** Makes the load generators on these endpoints report each failed call. */
+    PdEndpoints observed(PdEndpoints endpoints) {
+        return endpoints.reportingTo(failures, Duration.ofSeconds(CALL_SECONDS));
+    }
+
     RequestHeader header() {
         return header;
     }
@@ -168,13 +181,18 @@ final class SoakCluster implements AutoCloseable {
         }
     }
 
-    /** Sends a request to a member and returns the response body, if the status is 200. */
-    String http(String member, String method, String path, String body) throws IOException {
+    HttpURLConnection open(String member, String path) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection)
                         URI.create(local.clientUrl(member) + path).toURL().openConnection();
         connection.setConnectTimeout(CALL_SECONDS * 1_000);
         connection.setReadTimeout(CALL_SECONDS * 1_000);
+        return connection;
+    }
+
+    /** Sends a request to a member and returns the response body, if the status is 200. */
+    String http(String member, String method, String path, String body) throws IOException {
+        HttpURLConnection connection = open(member, path);
         connection.setRequestMethod(method);
         if (!body.isEmpty()) {
             byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
@@ -208,10 +226,12 @@ final class SoakCluster implements AutoCloseable {
             await(
                     what,
                     () -> {
+                        long start = System.nanoTime();
                         try {
                             calls.run();
                             return true;
                         } catch (IOException | StatusRuntimeException e) {
+                            failures.onFailure(what, start, e.toString());
                             last[0] = "; last error: " + e.getMessage();
                             return false;
                         }
@@ -252,6 +272,14 @@ final class SoakCluster implements AutoCloseable {
                 });
     }
 
+    void stallLogs() {
+        logs.forEach(LogPipe::stall);
+    }
+
+    void resumeLogs() {
+        logs.forEach(LogPipe::resume);
+    }
+
     void mendLinks() {
         proxies.values().forEach(proxy -> proxy.breakConnections(greeting -> false));
     }
@@ -259,6 +287,7 @@ final class SoakCluster implements AutoCloseable {
     @Override
     public void close() {
         local.close();
+        logs.forEach(LogPipe::close);
         proxies.values().forEach(DelayProxy::close);
     }
 }

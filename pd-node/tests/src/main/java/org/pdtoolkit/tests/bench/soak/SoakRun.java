@@ -6,8 +6,11 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +29,12 @@ final class SoakRun implements AutoCloseable {
     /** The number of regions above the initial number at which splits wait for merges. */
     private static final int SPLITS_AHEAD_MAX = 500;
 
-    /** The options of {@code scripts/bench/soak}. */
+    /** In every so many rounds, no member's log is read. That must make no call fail. */
+    private static final int ROUNDS_PER_STALLED_LOG = 3;
+
+    private static final int HTTP_CLIENTS = 4;
+
+    /** The options of {@code scripts/bench/soak}, and further flags for the members. */
     record Options(
             String storage,
             boolean localTso,
@@ -34,12 +42,15 @@ final class SoakRun implements AutoCloseable {
             Duration length,
             Duration round,
             long seed,
-            Path directory) {}
+            Path directory,
+            List<String> flags) {}
 
     private final Options options;
     private final Violations violations = new Violations(this::log);
     private final IdCheck ids = new IdCheck(violations);
-    private final BackgroundLoad load = new BackgroundLoad(violations);
+    private final FailedCalls failures = new FailedCalls(violations);
+    private final BackgroundLoad load = new BackgroundLoad(violations, failures);
+    private final List<WatchCheck> watches = new ArrayList<>();
     private final SoakCluster cluster;
     private final Faults faults;
     private final Sampler sampler;
@@ -47,19 +58,22 @@ final class SoakRun implements AutoCloseable {
     private final WriteCheck writes;
     private final GcCheck gc;
     private final SettingCheck settings;
+    private final HttpLoad http;
+    private BurstLoad bursts;
     private StoreSimulator stores;
     private StoreSimulator.Counts counts = new StoreSimulator.Counts(0, 0, 0, 0, 0);
     private volatile long began = System.nanoTime();
     private volatile boolean splitting = true;
     private int rounds;
+    private int stalledRounds;
     private int regionChecks;
     private int slowRecoveries;
     private long recoveryNanosMax;
 
     SoakRun(Options options) throws IOException {
         this.options = options;
-        cluster = new SoakCluster(options.storage(), options.localTso(), options.directory());
-        // All clients together send about 40 requests per second.
+        cluster = new SoakCluster(options, failures);
+        // The timestamp clients together send about 40 requests per second.
         cluster.endpoints().paced(Duration.ofMillis(options.localTso() ? 100 : 50));
         faults = new Faults(cluster, options.seed());
         sampler = new Sampler(cluster, options.regions(), options.directory());
@@ -67,10 +81,11 @@ final class SoakRun implements AutoCloseable {
         writes = new WriteCheck(cluster, violations);
         gc = new GcCheck(cluster, violations);
         settings = new SettingCheck(cluster, violations);
+        http = new HttpLoad(cluster, violations);
     }
 
-    /** Runs to the end, prints the charts and the JSON line, and returns whether all is well. */
-    boolean run() throws InterruptedException {
+    /** Runs to the end, prints the charts and the JSON line, and returns the first violations. */
+    List<String> run() throws InterruptedException {
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, failure) -> violations.add(thread.getName() + " failed: " + failure));
         try {
@@ -89,7 +104,7 @@ final class SoakRun implements AutoCloseable {
         String resources =
                 ResourceReport.judge(sampler.samples(), options.regions(), violations, System.out);
         System.out.println(json(seconds, resources));
-        return violations.count() == 0;
+        return violations.first();
     }
 
     private void start() {
@@ -127,8 +142,25 @@ final class SoakRun implements AutoCloseable {
         load.repeat("id allocation", 1_000, this::allocateId);
         load.repeat("GC", 2_000, gc::step);
         load.repeat("configuration changes", 3_000, settings::step);
+        startClients();
         log("the stores have joined; the clock starts now");
         began = System.nanoTime();
+    }
+
+    private void startClients() {
+        cluster.retry(
+                "keys for the bursts",
+                () -> bursts = new BurstLoad(cluster, options.seed(), violations));
+        load.repeat("a burst", 1_000, bursts::step);
+        for (int i = 0; i < HTTP_CLIENTS; i++) {
+            load.repeat("an HTTP request", 200, http::step);
+        }
+        load.repeat("a slow HTTP reader", 5_000, http::readSlowly);
+        for (String member : SoakCluster.MEMBERS) {
+            WatchCheck watch = new WatchCheck(cluster, member, violations);
+            watches.add(watch);
+            load.repeat("the etcd client of " + member, 200, watch::step);
+        }
     }
 
     private void allocateId() {
@@ -145,8 +177,17 @@ final class SoakRun implements AutoCloseable {
         timestamps.startRound();
         writes.startRound();
         timestamps.awaitResponses();
-        String fault = faults.injectNext();
+        boolean stalled = rounds % ROUNDS_PER_STALLED_LOG == 1;
+        if (stalled) {
+            cluster.stallLogs();
+            stalledRounds++;
+        }
+        failures.faultBegins();
+        String fault = faults.injectNext() + (stalled ? ", with stalled logs" : "");
         long recovery = awaitRecovery();
+        failures.recovered();
+        // However long the recovery took, a third of a round has no fault.
+        sleepUntil(System.nanoTime() + options.round().toNanos() / 3);
         // Sample late in the round, when the members have settled.
         sleepUntil(roundBegan + options.round().toNanos() * 5 / 6);
         sample();
@@ -159,6 +200,7 @@ final class SoakRun implements AutoCloseable {
                         began + options.round().toNanos() * rounds));
         timestamps.endRound();
         writes.endRound();
+        cluster.resumeLogs();
         counts = stores.counts();
         log(
                 String.format(
@@ -175,7 +217,7 @@ final class SoakRun implements AutoCloseable {
                         violations.count()));
     }
 
-    /** Waits until all members know a leader and timestamps flow; returns the nanoseconds taken. */
+    /** Waits until all members serve and timestamps flow; returns the nanoseconds taken. */
     private long awaitRecovery() {
         long from = System.nanoTime();
         for (String url : cluster.local().clientUrls()) {
@@ -189,11 +231,27 @@ final class SoakRun implements AutoCloseable {
                                 .isPresent();
                     });
         }
+        cluster.retry("a read at every member", this::readEverywhere);
         timestamps.awaitResponses();
         long nanos = System.nanoTime() - from;
         recoveryNanosMax = Math.max(recoveryNanosMax, nanos);
         slowRecoveries += nanos > SLOW_RECOVERY.toNanos() ? 1 : 0;
         return nanos;
+    }
+
+    /** Fails unless every member follows the same leader, has caught up, and forwards to it. */
+    private void readEverywhere() throws IOException {
+        String leader = cluster.leader();
+        for (String member : SoakCluster.MEMBERS) {
+            cluster.http(member, "GET", "/health", "");
+            cluster.http(member, "GET", "/pd/api/v1/stores", "");
+            if (cluster.endpoints()
+                    .members(cluster.local().clientUrl(member))
+                    .filter(members -> members.getLeader().getName().equals(leader))
+                    .isEmpty()) {
+                throw new IOException(member + " does not follow " + leader);
+            }
+        }
     }
 
     private void requireAlive() {
@@ -276,7 +334,7 @@ final class SoakRun implements AutoCloseable {
             "ids",
             ids.count(),
             "failed_calls",
-            load.failures(),
+            failures.count(),
             "regions",
             counts.regions(),
             "splits",
@@ -294,7 +352,20 @@ final class SoakRun implements AutoCloseable {
         for (int i = 0; i < fields.length; i += 2) {
             json.add("\"" + fields[i] + "\":" + fields[i + 1]);
         }
+        clientCounts().forEach((name, count) -> json.add("\"" + name + "\":" + count));
         return json.toString();
+    }
+
+    /** Returns how much the clients did, by the names in the JSON line. */
+    Map<String, Long> clientCounts() {
+        Map<String, Long> done = new LinkedHashMap<>();
+        done.put("seconds_without_fault", TimeUnit.NANOSECONDS.toSeconds(failures.calmNanos()));
+        done.put("rounds_with_stalled_logs", (long) stalledRounds);
+        done.put("burst_calls", bursts == null ? 0 : bursts.client().calls());
+        done.put("frames_checked", bursts == null ? 0 : bursts.client().frames());
+        done.put("http_responses", http.responses());
+        done.put("watch_events", watches.stream().mapToLong(WatchCheck::events).sum());
+        return done;
     }
 
     @Override
@@ -302,6 +373,9 @@ final class SoakRun implements AutoCloseable {
         load.close();
         timestamps.close();
         writes.close();
+        if (bursts != null) {
+            bursts.close();
+        }
         if (stores != null) {
             stores.close();
         }

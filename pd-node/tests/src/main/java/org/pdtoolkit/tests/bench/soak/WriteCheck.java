@@ -37,7 +37,7 @@ final class WriteCheck implements AutoCloseable {
     WriteCheck(SoakCluster cluster, Violations violations) {
         this.cluster = cluster;
         this.violations = violations;
-        endpoints = new PdEndpoints(cluster.local().clientUrls()).paced(PAUSE);
+        endpoints = cluster.observed(new PdEndpoints(cluster.local().clientUrls())).paced(PAUSE);
     }
 
     void startRound() {

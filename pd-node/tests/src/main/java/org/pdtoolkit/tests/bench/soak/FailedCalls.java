@@ -1,0 +1,48 @@
+package org.pdtoolkit.tests.bench.soak;
+
+import org.pdtoolkit.tests.process.PdEndpoints;
+
+/**
+ * Counts failed calls. A failure is a violation unless the call overlapped a fault, which lasts
+ * until the cluster has recovered. The start of the cluster counts as a fault.
+ *
+ * <p>Thread-safe.
+ */
+final class FailedCalls implements PdEndpoints.FailureListener {
+    private final Violations violations;
+    private boolean faulty = true;
+    private long recoveredAt;
+    private long calmNanos;
+    private long count;
+
+    FailedCalls(Violations violations) {
+        this.violations = violations;
+    }
+
+    synchronized void faultBegins() {
+        calmNanos = calmNanos();
+        faulty = true;
+    }
+
+    synchronized void recovered() {
+        faulty = false;
+        recoveredAt = System.nanoTime();
+    }
+
+    @Override
+    public synchronized void onFailure(String call, long startNanos, String error) {
+        count++;
+        if (!faulty && startNanos - recoveredAt > 0) {
+            violations.add(call + " failed without a fault: " + error);
+        }
+    }
+
+    synchronized long count() {
+        return count;
+    }
+
+    /** Returns the time during which no call was allowed to fail. */
+    synchronized long calmNanos() {
+        return calmNanos + (faulty ? 0 : System.nanoTime() - recoveredAt);
+    }
+}
