@@ -3,19 +3,29 @@ package org.pdtoolkit.tests.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.pdtoolkit.tests.bench.report.Samples;
 import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.TsoClient;
+import org.pdtoolkit.tests.support.Await;
 
 /**
  * The program of {@code scripts/bench/failover --pd-server}: kills the leaders of pd-node, of
- * pd-server, and of pd-server with its shortest timeouts, in turns.
+ * pd-server, and of pd-server with its shortest timeouts, in turns. Also times the return of a
+ * member that restores the quorum.
  *
  * <p>Arguments: pd-node, pd-server, a directory, and the first of six ports.
  */
 public final class FailoverComparison {
     private static final int ROUNDS = 2;
     private static final int KILLS = 3;
+    private static final int RETURNS = 2;
+
+    /** How long the quorum stays lost. Both servers' leaders and leases have expired by then. */
+    private static final Duration OUTAGE = Duration.ofSeconds(8);
 
     /** The lease is in whole seconds, and etcd needs five ticks in an election timeout. */
     private static final String TUNED =
@@ -23,7 +33,7 @@ public final class FailoverComparison {
 
     private FailoverComparison() {}
 
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws IOException, InterruptedException {
         for (int round = 0; round < ROUNDS; round++) {
             for (String system : List.of("ours", "theirs", "tuned")) {
                 Path directory = Files.createDirectories(Path.of(arguments[2], system + round));
@@ -41,9 +51,35 @@ public final class FailoverComparison {
                                 port -> port)) {
                     cluster.start();
                     measure(system, cluster);
+                    for (int i = 0; i < RETURNS && !system.equals("tuned"); i++) {
+                        restoreQuorum(system, cluster);
+                    }
                 }
             }
         }
+    }
+
+    /** Kills both followers, and times one's start until the first timestamp. */
+    private static void restoreQuorum(String system, LocalCluster cluster)
+            throws InterruptedException {
+        String leader = cluster.awaitLeader(Await.LIMIT);
+        List<NodeProcess> followers =
+                cluster.nodes().stream().filter(node -> !node.name().equals(leader)).toList();
+        followers.forEach(NodeProcess::kill);
+        Thread.sleep(OUTAGE.toMillis());
+        try (TsoClient client = new TsoClient(cluster.endpoints(), 0, 1).eager().start()) {
+            long from = System.nanoTime();
+            followers.get(0).start();
+            TsoClient.awaitMore(List.of(client), 1, Await.LIMIT);
+            double seconds = (System.nanoTime() - from) / 1e9;
+            System.out.printf(Locale.ROOT, "%s: quorum restored in %.2f s%n", system, seconds);
+            Samples.report("quorum", system, seconds);
+        }
+        followers.get(1).start();
+        String url = cluster.clientUrl(followers.get(1).name());
+        Await.until(
+                "a leader known to " + url,
+                () -> cluster.endpoints().members(url).filter(m -> m.hasLeader()).isPresent());
     }
 
     private static void measure(String system, LocalCluster cluster) {

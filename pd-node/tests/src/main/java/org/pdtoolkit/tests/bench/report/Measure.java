@@ -21,6 +21,7 @@ record Measure(String key, String theirs, String label, String unit, double fact
                     cost("sql pause", "No SQL commit with the leader paused for 20 s", "s", 1),
                     cost("sql transfer", "No SQL commit in a planned leader transfer", "s", 1),
                     cost("sql restart", "No SQL commit after kill -9 and restart of all", "s", 1),
+                    cost("quorum", "Start of a member that restores the quorum", "s", 1),
                     latency("warm 1x1 p50", "Timestamp latency, one caller, p50"),
                     latency("warm 1x1 p99", "Timestamp latency, one caller, p99"),
                     latency("warm 4x64 p50", "Timestamp latency, 256 callers, p50"),
@@ -46,7 +47,8 @@ record Measure(String key, String theirs, String label, String unit, double fact
                             "CPU of an idle member just after its start",
                             "% of a core",
                             1 / 3.0),
-                    cost("1_cpu_seconds", "CPU time to start one member", "s", 1));
+                    cost("1_cpu_seconds", "CPU time to start one member", "s", 1),
+                    cost("pdctl", "A short pdctl command, beside pd-ctl", "ms", 1));
 
     private static Measure cost(String key, String label, String unit, double factor) {
         return new Measure(key, "theirs", label, unit, factor, false);
