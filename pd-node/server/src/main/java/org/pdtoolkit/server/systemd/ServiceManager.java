@@ -34,7 +34,10 @@ public final class ServiceManager {
     private final NotifySocket socket;
     private final long timeoutMillis;
     private String lastStatus = "";
+
+    /** Whether systemd has received the READY that ends the start or the latest reload. */
     private boolean ready;
+
     private boolean failureLogged;
     private volatile Service service;
     private volatile boolean stopping;
@@ -134,7 +137,7 @@ public final class ServiceManager {
         }
     }
 
-    private synchronized void reload(Runnable reload) {
+    synchronized void reload(Runnable reload) {
         if (!ready) {
             // The READY that ends a reload would also end a start that may still fail.
             reload.run();
@@ -145,7 +148,7 @@ public final class ServiceManager {
         try {
             reload.run();
         } finally {
-            send("READY=1");
+            ready = send("READY=1");
         }
     }
 
@@ -183,31 +186,34 @@ public final class ServiceManager {
         String state = service.state();
         List<String> lines = new ArrayList<>();
         if (!ready) {
-            ready = true;
             lines.add("READY=1");
         }
         if (!state.equals(lastStatus)) {
-            lastStatus = state;
             // The state may contain names chosen by other members, so remove control characters.
             lines.add("STATUS=" + state.replaceAll("\\p{Cntrl}", "?"));
         }
-        if (!lines.isEmpty() && !stopping) {
-            send(lines.toArray(new String[0]));
+        // The next poll repeats lines that could not be sent.
+        if (!lines.isEmpty() && !stopping && send(lines.toArray(new String[0]))) {
+            ready = true;
+            lastStatus = state;
         }
     }
 
-    private synchronized void send(String... lines) {
+    /** Returns whether the lines were sent. */
+    private synchronized boolean send(String... lines) {
         if (socket == null) {
-            return;
+            return false;
         }
         try {
             socket.send(lines);
             failureLogged = false;
+            return true;
         } catch (IOException e) {
             if (!failureLogged) {
                 LOG.warn("cannot notify systemd: cause={}", e.toString());
             }
             failureLogged = true;
+            return false;
         }
     }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +86,26 @@ class ServiceManagerTest {
                             "STOPPING=1",
                             "STATUS=stopping"),
                     systemd.received());
+        }
+    }
+
+    @Test
+    void aLostReadyIsSentAgainAfterTheStartAndAfterAReload() throws IOException {
+        Path socket = directory.resolve("notify");
+        Path away = directory.resolve("away");
+        try (NotifyListener systemd = listen()) {
+            manage(systemd, "40000");
+            Files.move(socket, away);
+            manager.started(new Node());
+            Files.move(away, socket);
+            systemd.await("READY=1");
+            systemd.await("STATUS=leads");
+
+            systemd.clear();
+            manager.reload(() -> assertTrue(socket.toFile().renameTo(away.toFile())));
+            Files.move(away, socket);
+            systemd.await("RELOADING=1");
+            systemd.await("READY=1");
         }
     }
 
