@@ -341,6 +341,17 @@ class DoctorTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"20, 5, log warning", "20, 120, ''", "60000, 120, log warning"})
+    void showsABlockedLogAndRecentlyDroppedLines(int blockedMillis, int minutes, String found) {
+        responses.put(
+                "admin/failures",
+                "{'log':{'blocked_ms':%d,'dropped_lines':3,'last_drop_time':'%s'}}"
+                        .formatted(blockedMillis, Instant.now().minusSeconds(60L * minutes)));
+
+        assertEquals(found, problems(doctor()));
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             quoteCharacter = '"',

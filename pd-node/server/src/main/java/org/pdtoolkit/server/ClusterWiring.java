@@ -14,7 +14,6 @@ import org.pdtoolkit.cluster.assembly.AssemblyListener;
 import org.pdtoolkit.cluster.assembly.ClusterAssembly;
 import org.pdtoolkit.cluster.assembly.ClusterExecutors;
 import org.pdtoolkit.cluster.assembly.ClusterReaders;
-import org.pdtoolkit.cluster.events.EventLog;
 import org.pdtoolkit.cluster.history.History;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.record.ConfigDocument;
@@ -56,6 +55,7 @@ import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.server.observe.FailureReporter;
+import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.wire.metapb.Store;
 
 /**
@@ -95,7 +95,6 @@ final class ClusterWiring implements Wiring {
     private final UnreadableKeys unreadable = new UnreadableKeys();
     private final BackgroundPool readPool =
             new BackgroundPool("http-read", READ_THREADS, READS_QUEUED_MAX);
-    private final BackgroundPool logPool = new BackgroundPool("event-log", 1, EventLog.QUEUED_MAX);
 
     /** Background pool that scans all regions to compute metrics, and rehearses a term. */
     private final BackgroundPool surveys =
@@ -281,7 +280,7 @@ final class ClusterWiring implements Wiring {
                                 started);
         return List.of(
                 new ClusterEndpoints(placement, info, this::maxReplicas),
-                new FailureEndpoints(placement, new InvalidRecords(cluster)));
+                new FailureEndpoints(placement, new InvalidRecords(cluster), Logging::health));
     }
 
     private int maxReplicas() {
@@ -349,7 +348,6 @@ final class ClusterWiring implements Wiring {
         readPool.close();
         surveys.close();
         assembly.flushEvents();
-        logPool.shutdown();
     }
 
     private final class NodeExecutors implements ClusterExecutors {
@@ -366,11 +364,6 @@ final class ClusterWiring implements Wiring {
         @Override
         public void repeatOnTimer(long millis, Runnable task) {
             every(millis, task);
-        }
-
-        @Override
-        public void executeOnLogThread(Runnable task) {
-            logPool.executor().execute(task);
         }
     }
 

@@ -1,5 +1,7 @@
 package org.pdtoolkit.server;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.security.Security;
 import java.util.Arrays;
 import java.util.List;
@@ -51,8 +53,9 @@ public final class Main {
         } catch (Throwable e) {
             // Halt, because a shutdown hook would exit with 0 and other threads may be running.
             try {
-                e.printStackTrace();
-                System.err.println("pd-node: " + StartFailure.of(e).message());
+                StringWriter trace = new StringWriter();
+                e.printStackTrace(new PrintWriter(trace));
+                Logging.stop(trace + "pd-node: " + StartFailure.of(e).message() + "\n");
             } finally {
                 Runtime.getRuntime().halt(EXIT_FAILED);
             }
@@ -112,13 +115,13 @@ public final class Main {
             return;
         }
         Logger log = LogManager.getLogger(Main.class);
-        start.warnings().forEach(warning -> log.warn("configuration: {}", warning));
         ServiceManager manager = ServiceManager.of(System.getenv());
         AtomicReference<AutoCloseable> node = new AtomicReference<>();
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(
                                 () -> stop(log, manager, Optional.ofNullable(node.get())), "stop"));
+        start.warnings().forEach(warning -> log.warn("configuration: {}", warning));
         ConfigReloader reloader =
                 new ConfigReloader(args, System.getenv(), start.config(), node::get);
         manager.onReload(reloader);
@@ -133,7 +136,7 @@ public final class Main {
         } catch (Throwable e) {
             StartFailure failure = StartFailure.of(e);
             boolean unexpected = failure.kind() == StartFailure.Kind.INTERNAL || e instanceof Error;
-            log.log(unexpected ? Level.ERROR : Level.DEBUG, "start failed", e);
+            log.log(unexpected ? Level.ERROR : Level.DEBUG, Logging.EXIT, "start failed", e);
             refuse(failure);
         }
     }
@@ -143,12 +146,12 @@ public final class Main {
      * a crash.
      */
     private static void stop(Logger log, ServiceManager manager, Optional<AutoCloseable> node) {
-        log.info("stopping");
+        log.info(Logging.EXIT, "stopping");
         manager.stopping();
         node.ifPresent(Main::close);
-        log.info("stopped");
+        log.info(Logging.EXIT, "stopped");
         // Exit with 0 explicitly; otherwise the JVM exits with 143 after SIGTERM.
-        end(0);
+        end(0, "");
     }
 
     /**
@@ -227,7 +230,7 @@ public final class Main {
         try {
             node.close();
         } catch (Exception e) {
-            LogManager.getLogger(Main.class).error("shutdown failed", e);
+            LogManager.getLogger(Main.class).error(Logging.EXIT, "shutdown failed", e);
         }
     }
 
@@ -236,14 +239,14 @@ public final class Main {
      * which also follows a fatal error, so a permanent failure needs another code there.
      */
     private static void refuse(StartFailure failure) {
-        System.err.println("pd-node: not started: " + failure.message());
         boolean supervised = ServiceManager.of(System.getenv()).supervised();
         end(
                 switch (failure.kind()) {
                     case REMOVED -> EXIT_REMOVED;
                     case PERMANENT -> supervised ? LoadResult.EXIT_USAGE : EXIT_FAILED;
                     case RETRIABLE, INTERNAL -> EXIT_FAILED;
-                });
+                },
+                "pd-node: not started: " + failure.message() + "\n");
     }
 
     /** Logs a fatal error and exits immediately, without cleanup, as in a crash. */
@@ -251,20 +254,19 @@ public final class Main {
         if (!ENDING.compareAndSet(false, true)) {
             return;
         }
+        String lastText = "pd-node: stopped: " + cause.getMessage() + "\n";
         if (cause instanceof MemberRemovedException) {
-            System.err.println("pd-node: stopped: " + cause.getMessage());
-            end(EXIT_REMOVED);
+            end(EXIT_REMOVED, lastText);
         } else {
             LogManager.getLogger(Main.class)
-                    .fatal("stopping the node because of a fatal error", cause);
-            System.err.println("pd-node: stopped: " + cause.getMessage());
-            end(EXIT_FAILED);
+                    .fatal(Logging.EXIT, "stopping the node because of a fatal error", cause);
+            end(EXIT_FAILED, lastText);
         }
     }
 
-    private static void end(int code) {
+    private static void end(int code, String lastText) {
         try {
-            Logging.stop();
+            Logging.stop(lastText);
         } finally {
             Runtime.getRuntime().halt(code);
         }

@@ -33,6 +33,7 @@ import org.pdtoolkit.schedule.region.Region;
  */
 public final class ClusterAssembly {
     private static final long REPLICATION_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long FLUSH_SECONDS = 2;
     private static final int UPKEEP_MILLIS = 1_000;
 
     /**
@@ -48,7 +49,6 @@ public final class ClusterAssembly {
     private final PlacementDriver placement;
     private final RegionPersister disk;
     private final History history;
-    private final EventLog eventLog;
     private final TimeSource clock;
     private final ClusterExecutors executors;
     private final Intervals intervals;
@@ -91,7 +91,6 @@ public final class ClusterAssembly {
         this.executors = executors;
         this.intervals = intervals;
         this.listener = listener;
-        eventLog = new EventLog(executors::executeOnLogThread);
         ClusterReaders readers = new ClusterReaders(clock::wallMillis);
         cluster =
                 new RunningCluster(
@@ -144,11 +143,11 @@ public final class ClusterAssembly {
     }
 
     /**
-     * Waits a few seconds at most until the last term's events are recorded and logged. Call this
-     * after the member has stepped down, and before the history is closed.
+     * Waits a few seconds at most until the last term's events are recorded. Call this after the
+     * member has stepped down, and before the history is closed.
      */
     public void flushEvents() {
-        eventLog.flush(termEnded);
+        termEnded.copy().completeOnTimeout(null, FLUSH_SECONDS, TimeUnit.SECONDS).join();
     }
 
     private void upkeep() {
@@ -201,7 +200,11 @@ public final class ClusterAssembly {
             listener.onStart(scheduling);
             recorder =
                     new EventRecorder(
-                            scheduling, cluster::records, history, eventLog, clock::wallMillis);
+                            scheduling,
+                            cluster::records,
+                            history,
+                            new EventLog(),
+                            clock::wallMillis);
             replicationTickedNanos = clock.monotonicNanos();
             stopTicks = executors.repeatOnRegionsThread(intervals.tickMillis(), this::tick);
         }

@@ -17,10 +17,4 @@ public interface ClusterExecutors {
 
     /** Repeats a short task on the timer thread until the member stops. */
     void repeatOnTimer(long millis, Runnable task);
-
-    /**
-     * Runs a task that writes to the log, in submission order. Thread-safe and non-blocking; throws
-     * {@link java.util.concurrent.RejectedExecutionException} if too many tasks wait.
-     */
-    void executeOnLogThread(Runnable task);
 }

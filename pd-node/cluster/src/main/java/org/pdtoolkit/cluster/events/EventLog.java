@@ -1,18 +1,12 @@
 package org.pdtoolkit.cluster.events;
 
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.apache.logging.log4j.Marker;
+import org.apache.logging.log4j.MarkerManager;
+import org.apache.logging.log4j.util.Supplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.history.EventKind;
 import org.pdtoolkit.cluster.history.HistoryEvent;
@@ -20,88 +14,38 @@ import org.pdtoolkit.cluster.history.HistoryStream;
 import org.pdtoolkit.wire.Redaction;
 
 /**
- * Writes events to the log on another thread, because a slow disk or an unread pipe blocks the
- * logger. Lines that do not fit the queue are counted, and the count is logged.
+ * Writes events to the log.
  *
  * <p>Thread-safe.
  */
 public final class EventLog {
-    /** The number of tasks that the executor must be able to queue. */
-    public static final int QUEUED_MAX = 24_000;
+    /**
+     * Marks the lines that a slow log drops first, to keep room for store and quorum events and for
+     * summaries.
+     */
+    public static final Marker FREQUENT = MarkerManager.getMarker("FREQUENT_EVENT");
 
-    /** Frequent events leave the rest of the queue to store and quorum events and to summaries. */
-    static final int FREQUENT_QUEUED_MAX = 20_000;
-
-    private static final long FLUSH_SECONDS = 2;
     private static final Logger LOG = LogManager.getLogger(EventLog.class);
 
-    private final Executor executor;
-    private final BiConsumer<Level, String> output;
-    private final AtomicInteger queued = new AtomicInteger();
-    private final AtomicLong skipped = new AtomicLong();
-
-    /** Creates a log whose lines are written by {@code executor}, which must keep their order. */
-    public EventLog(Executor executor) {
-        this(executor, (level, line) -> LOG.log(level, "{}", line));
+    /** Receives the lines. The marker is {@link #FREQUENT} or null. */
+    interface Output {
+        void write(Level level, Marker marker, Supplier<String> line);
     }
 
-    EventLog(Executor executor, BiConsumer<Level, String> output) {
-        this.executor = executor;
+    private final Output output;
+
+    public EventLog() {
+        this((level, marker, line) -> LOG.log(level, marker, "{}", line));
+    }
+
+    EventLog(Output output) {
         this.output = output;
     }
 
     void write(Level level, String title, HistoryEvent event) {
         boolean frequent =
                 event.kind().stream() == HistoryStream.REGION_EVENTS && event.count() == 0;
-        boolean fits = queued.get() < (frequent ? FREQUENT_QUEUED_MAX : QUEUED_MAX);
-        if (!fits || !submit(() -> output.accept(level, line(title, event)))) {
-            skipped.incrementAndGet();
-        }
-    }
-
-    /** Logs the number of skipped lines, once the log has caught up. */
-    void reportSkipped() {
-        if (skipped.get() > 0 && queued.get() < FREQUENT_QUEUED_MAX / 2) {
-            submit(this::logSkipped);
-        }
-    }
-
-    private void logSkipped() {
-        long count = skipped.getAndSet(0);
-        if (count > 0) {
-            output.accept(
-                    Level.WARN,
-                    count
-                            + " events were not logged because the log is too slow; see pdctl"
-                            + " events --since 1h, and check the log's disk or reader");
-        }
-    }
-
-    private boolean submit(Runnable task) {
-        queued.incrementAndGet();
-        try {
-            executor.execute(
-                    () -> {
-                        queued.decrementAndGet();
-                        task.run();
-                    });
-            return true;
-        } catch (RejectedExecutionException full) {
-            queued.decrementAndGet();
-            return false;
-        }
-    }
-
-    /** Waits up to two seconds for {@code lastEvent} and then for the queued lines. */
-    public void flush(CompletableFuture<?> lastEvent) {
-        try {
-            lastEvent.thenRunAsync(this::logSkipped, executor).get(FLUSH_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            // The log is blocked, so a warning would block the exit too.
-
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        output.write(level, frequent ? FREQUENT : null, () -> line(title, event));
     }
 
     /** Formats an event. Each region gets a {@code region-id=}, which is what PD's users grep. */

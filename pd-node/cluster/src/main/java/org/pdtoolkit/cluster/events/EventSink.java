@@ -111,7 +111,6 @@ final class EventSink {
         if (!summaries.isEmpty() && monotonicMillis.getAsLong() >= summariesDueAt) {
             flush();
         }
-        log.reportSkipped();
     }
 
     /** Records the pending summaries. */

@@ -6,10 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.pdtoolkit.cluster.events.RecordedCluster.on;
 import static org.pdtoolkit.cluster.events.RecordedCluster.region;
 
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,8 +28,7 @@ class OperatorEventsTest {
     private static final Region LEFT = region(7, "a", "m", 6);
     private static final Region RIGHT = region(8, "m", "z", 6);
 
-    private final Queue<Runnable> logThread = new ArrayDeque<>();
-    private final RecordedCluster pd = new RecordedCluster(logThread::add);
+    private final RecordedCluster pd = new RecordedCluster();
 
     @BeforeEach
     void reportRegions() {
@@ -58,18 +55,11 @@ class OperatorEventsTest {
                 .toList();
     }
 
-    private void writeLog() {
-        while (!logThread.isEmpty()) {
-            logThread.remove().run();
-        }
-    }
-
     @Test
     void anOperatorIsRecordedAndLoggedWithItsCreatorAndSteps() {
         transfer("balance-leader");
         pd.run(2);
         pd.heartbeat(LEFT.toBuilder().leader(LEFT.peerOn(2)).build());
-        writeLog();
         String operator = "region 7: balance-leader {transfer leader: store 1 to 2}";
         String ids = "; region-id=7 store-id=1 store-id=2 creator=balance-leader ";
         assertEquals(
@@ -137,7 +127,6 @@ class OperatorEventsTest {
                         OperatorFactory.split(
                                 pd.cluster, LEFT, "split", Command.SplitPolicy.USE_KEY, keys));
         pd.recorder.stop();
-        writeLog();
         assertEquals(2, pd.log.size());
         String all = pd.log + " " + pd.history.events();
         assertFalse(all.contains("68696464") || all.contains("hidden"), all);
@@ -163,9 +152,7 @@ class OperatorEventsTest {
         transfer("admin-transfer-leader");
         pd.stopped.add(5L);
         pd.run(21);
-        writeLog();
         pd.run(1);
-        writeLog();
 
         List<HistoryEvent> events = pd.history.events();
         assertEquals(2 * burst + 4, events.size());
@@ -180,10 +167,8 @@ class OperatorEventsTest {
                 last);
         assertEquals(500, events.get(2 * burst + 1).count());
 
-        int logged = EventLog.FREQUENT_QUEUED_MAX;
-        assertEquals(logged + 4, pd.log.size());
-        assertTrue(pd.log.get(logged + 2).startsWith("WARN store state: store 5 is Disconnected"));
-        String skipped = pd.log.get(logged + 3);
-        assertTrue(skipped.startsWith("WARN " + (2 * burst + 1 - logged) + " events "), skipped);
+        assertEquals(events.size(), pd.log.size());
+        assertEquals(3, pd.rareLog.size(), "the summaries and the store's state");
+        assertTrue(pd.rareLog.get(2).startsWith("WARN store state: store 5 is Disconnected"));
     }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.history.EventKind;
@@ -34,6 +33,10 @@ final class RecordedCluster {
     final Scheduling scheduling = new Scheduling(cluster);
     final MemoryHistory history = new MemoryHistory(cluster::unixMillis);
     final List<String> log = new ArrayList<>();
+
+    /** The lines for which a slow log keeps room. */
+    final List<String> rareLog = new ArrayList<>();
+
     final EventRecorder recorder;
 
     /** The stores that send no heartbeats. */
@@ -42,11 +45,14 @@ final class RecordedCluster {
     Records records = Records.of(Map.of());
 
     RecordedCluster() {
-        this(Runnable::run);
-    }
-
-    RecordedCluster(Executor logThread) {
-        EventLog lines = new EventLog(logThread, (level, line) -> log.add(level + " " + line));
+        EventLog lines =
+                new EventLog(
+                        (level, marker, line) -> {
+                            log.add(level + " " + line.get());
+                            if (!EventLog.FREQUENT.equals(marker)) {
+                                rareLog.add(level + " " + line.get());
+                            }
+                        });
         recorder =
                 new EventRecorder(scheduling, () -> records, history, lines, cluster::unixMillis);
         for (long id = 1; id <= 5; id++) {

@@ -142,11 +142,7 @@ class ReplicationModeTest {
         MemoryHistory history = new MemoryHistory(() -> now);
         EventRecorder events =
                 new EventRecorder(
-                        cluster.scheduling,
-                        cluster::records,
-                        history,
-                        new EventLog(Runnable::run),
-                        () -> now);
+                        cluster.scheduling, cluster::records, history, new EventLog(), () -> now);
         events.tick(0);
         cluster.with(KeyPath.CONFIG, Bytes.utf8(SETTINGS));
         events.tick(0);

@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.apache.logging.log4j.Marker;
+import org.apache.logging.log4j.MarkerManager;
 import org.pdtoolkit.cluster.access.AuditRecord;
 import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.cluster.access.RateLimit;
@@ -27,6 +29,9 @@ import org.pdtoolkit.wire.Redaction;
 public final class AuditLog {
     /** The start of the log message that repeats a record. */
     public static final String LINE_START = "audit: {";
+
+    /** Marks the log line of a record, which a slow log drops last and counts separately. */
+    public static final Marker RECORD = MarkerManager.getMarker("AUDIT_RECORD");
 
     private static final Logger LOG = LogManager.getLogger(AuditLog.class);
 
@@ -84,6 +89,7 @@ public final class AuditLog {
     /** Writes a record to this member's log. */
     static void logOnly(AuditRecord record) {
         LOG.info(
+                RECORD,
                 "audit: {}",
                 JsonTree.encode(redacted(record.toJson(), Redaction.current())).toUtf8());
     }

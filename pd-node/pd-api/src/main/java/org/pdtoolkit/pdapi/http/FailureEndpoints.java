@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.pdtoolkit.cluster.record.InvalidRecords;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -15,12 +16,13 @@ import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.FailureLog;
+import org.pdtoolkit.net.work.LogHealth;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.schedule.cluster.Failures.InvalidRecord;
 
 /**
- * Lists internal errors and invalid stored records, and deletes such records. PD does not have
- * these endpoints.
+ * Lists internal errors, dropped log lines and invalid stored records, and deletes such records. PD
+ * does not have these endpoints.
  */
 public final class FailureEndpoints implements HttpEndpoints {
     /**
@@ -31,8 +33,11 @@ public final class FailureEndpoints implements HttpEndpoints {
 
     private final PdCluster cluster;
     private final InvalidRecords invalidRecords;
+    private final Supplier<LogHealth> log;
 
-    public FailureEndpoints(PdCluster cluster, InvalidRecords invalidRecords) {
+    public FailureEndpoints(
+            PdCluster cluster, InvalidRecords invalidRecords, Supplier<LogHealth> log) {
+        this.log = log;
         this.cluster = cluster;
         this.invalidRecords = invalidRecords;
     }
@@ -74,6 +79,19 @@ public final class FailureEndpoints implements HttpEndpoints {
             json.writeEndObject();
         }
         json.writeEndArray();
+        writeLog(json, log.get());
+        json.writeEndObject();
+    }
+
+    private static void writeLog(JsonGenerator json, LogHealth health) throws IOException {
+        json.writeObjectFieldStart("log");
+        json.writeNumberField("blocked_ms", health.blockedMillis());
+        json.writeNumberField("dropped_lines", health.droppedLines());
+        json.writeNumberField("dropped_audit_records", health.droppedAuditRecords());
+        if (health.droppedLines() > 0) {
+            Instant last = Instant.ofEpochMilli(health.lastDropMillis());
+            json.writeStringField("last_drop_time", last.toString());
+        }
         json.writeEndObject();
     }
 

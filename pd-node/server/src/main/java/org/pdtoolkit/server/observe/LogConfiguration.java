@@ -1,24 +1,22 @@
 package org.pdtoolkit.server.observe;
 
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.Appender;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.appender.AbstractAppender;
-import org.apache.logging.log4j.core.appender.ConsoleAppender;
 import org.apache.logging.log4j.core.appender.RollingFileAppender;
-import org.apache.logging.log4j.core.appender.rolling.DefaultRolloverStrategy;
 import org.apache.logging.log4j.core.appender.rolling.SizeBasedTriggeringPolicy;
-import org.apache.logging.log4j.core.appender.rolling.action.Action;
-import org.apache.logging.log4j.core.appender.rolling.action.DeleteAction;
-import org.apache.logging.log4j.core.appender.rolling.action.IfFileName;
-import org.apache.logging.log4j.core.appender.rolling.action.IfLastModified;
-import org.apache.logging.log4j.core.appender.rolling.action.PathCondition;
 import org.apache.logging.log4j.core.config.AbstractConfiguration;
 import org.apache.logging.log4j.core.config.ConfigurationSource;
 import org.apache.logging.log4j.core.config.LoggerConfig;
+import org.apache.logging.log4j.core.layout.AbstractStringLayout;
 
 /**
  * A Log4j configuration built from the node's settings. Log4j's own configuration files are never
@@ -33,11 +31,14 @@ final class LogConfiguration extends AbstractConfiguration {
 
     private final LogSettings settings;
     private final Consumer<byte[]> recent;
+    private final OutputStream standardError;
+    private final List<LogQueue> queues = new CopyOnWriteArrayList<>();
 
-    LogConfiguration(LogSettings settings, Consumer<byte[]> recent) {
+    LogConfiguration(LogSettings settings, Consumer<byte[]> recent, OutputStream standardError) {
         super(null, ConfigurationSource.NULL_SOURCE);
         this.settings = settings;
         this.recent = recent;
+        this.standardError = standardError;
         // Disable Log4j's shutdown hook: the node calls Logging.stop itself, after its last log
         // entry.
         isShutdownHookEnabled = false;
@@ -48,13 +49,25 @@ final class LogConfiguration extends AbstractConfiguration {
     protected void doConfigure() {
         LineLayout layout =
                 new LineLayout(settings.json(), settings.forJournal() && settings.file() == null);
+        LogQueue console = new LogQueue("stderr", layout, this::writeToStandardError, this);
+        queues.add(console);
         if (settings.file() == null) {
-            // Memory comes first, because a write to standard error can block.
             attach(memory());
+            attach(console);
+        } else {
+            Appender file = file();
+            addAppender(file);
+            LogQueue queue = new LogQueue("log-file", layout, file::append, this);
+            queues.add(queue);
+            attach(queue);
         }
-        attach(settings.file() == null ? console(layout) : file(layout));
         addLogger(OWN_LOGGERS, new LoggerConfig(OWN_LOGGERS, settings.level(), true));
         getRootLogger().setLevel(libraryLevel(settings.level()));
+    }
+
+    /** Returns the queue of standard error, and then that of the log file if there is one. */
+    List<LogQueue> queues() {
+        return queues;
     }
 
     private void attach(Appender appender) {
@@ -76,46 +89,29 @@ final class LogConfiguration extends AbstractConfiguration {
         return own.isLessSpecificThan(Level.DEBUG) ? Level.INFO : Level.WARN;
     }
 
-    private Appender console(LineLayout layout) {
-        return ConsoleAppender.newBuilder()
-                .setName("stderr")
-                .setTarget(ConsoleAppender.Target.SYSTEM_ERR)
-                .setLayout(layout)
-                .setConfiguration(this)
-                .build();
+    private void writeToStandardError(LogEvent line) throws IOException {
+        standardError.write(
+                line.getMessage().getFormattedMessage().getBytes(StandardCharsets.UTF_8));
     }
 
-    private Appender file(LineLayout layout) {
+    private Appender file() {
         Path file = settings.file().toAbsolutePath();
-        DefaultRolloverStrategy.Builder strategy =
-                DefaultRolloverStrategy.newBuilder().setConfig(this);
-        if (settings.maxBackups() == 0) {
-            strategy.setFileIndex("nomax");
-        } else {
-            // The newest rotated file is number 1; files beyond the maximum are deleted.
-            strategy.setFileIndex("min").setMax(Integer.toString(settings.maxBackups()));
-        }
-        if (settings.maxDays() > 0) {
-            strategy.setCustomActions(new Action[] {deleteOlder(file)});
-        }
         return RollingFileAppender.newBuilder()
                 .setName("file")
                 .setFileName(file.toString())
                 .setFilePattern(file + ".%i")
                 .setPolicy(
                         SizeBasedTriggeringPolicy.createPolicy(Long.toString(settings.maxBytes())))
-                .setStrategy(strategy.build())
-                .setLayout(layout)
+                .setStrategy(new LogRotation(settings, this))
+                .setLayout(
+                        new AbstractStringLayout(StandardCharsets.UTF_8) {
+                            @Override
+                            public String toSerializable(LogEvent line) {
+                                return line.getMessage().getFormattedMessage();
+                            }
+                        })
+                .setIgnoreExceptions(false)
                 .setConfiguration(this)
                 .build();
-    }
-
-    private Action deleteOlder(Path file) {
-        PathCondition[] old = {
-            IfFileName.createNameCondition(file.getFileName() + ".*", null),
-            IfLastModified.newBuilder().setAge(Duration.ofDays(settings.maxDays())).build()
-        };
-        return DeleteAction.createDeleteAction(
-                file.getParent().toString(), false, 1, false, null, old, null, this);
     }
 }

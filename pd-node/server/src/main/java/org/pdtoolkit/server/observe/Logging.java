@@ -1,19 +1,29 @@
 package org.pdtoolkit.server.observe;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Marker;
+import org.apache.logging.log4j.MarkerManager;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.config.Configuration;
 import org.apache.logging.log4j.core.config.Configurator;
+import org.apache.logging.log4j.status.StatusLogger;
 import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.net.work.LogHealth;
 import org.pdtoolkit.pdapi.grpc.diagnostics.RecentLog;
 import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.wire.Redaction;
@@ -22,15 +32,27 @@ import org.pdtoolkit.wire.Redaction;
  * Configures Log4j from the node's configuration, without searching for Log4j configuration files.
  *
  * <p>All code logs through the Log4j API. Netty detects Log4j by itself, and gRPC's
- * java.util.logging output is forwarded. Entries are written synchronously by the logging thread.
- * All methods are thread-safe.
+ * java.util.logging output is forwarded. So is {@code System.err}. No caller waits for a write,
+ * because each destination has a {@link LogQueue}. All methods are thread-safe.
  */
 public final class Logging {
     /** The newest entries of this process. Stays empty if there is a log file. */
     public static final RecentLog RECENT = new RecentLog();
 
+    /** Marks the lines about the exit, for which a full queue keeps room. */
+    public static final Marker EXIT = MarkerManager.getMarker("EXIT");
+
+    /** How long an exit writes all queued lines, before it skips to the newest. */
+    private static final long EXIT_BACKLOG_MILLIS = 1_000;
+
+    private static final long EXIT_MILLIS = 3_000;
+
+    private static final OutputStream STANDARD_ERROR = new FileOutputStream(FileDescriptor.err);
+
     private static final List<String> LEVELS =
             List.of("trace", "debug", "info", "warn", "error", "fatal");
+
+    private static volatile List<LogQueue> queues = List.of();
 
     private Logging() {}
 
@@ -55,13 +77,21 @@ public final class Logging {
                         config.logFileMaxBytes(),
                         config.logFileMaxDays(),
                         config.logFileMaxBackups()));
+        PrintStream queued = new PrintStream(queues.get(0).stream(), true, StandardCharsets.UTF_8);
+        // Log4j goes first: it closes its previous stream unless that is still System.err.
+        StatusLogger.getLogger().getFallbackListener().setStream(queued);
+        System.setErr(queued);
     }
 
     static void start(LogSettings settings) {
+        start(settings, STANDARD_ERROR);
+    }
+
+    static void start(LogSettings settings, OutputStream standardError) {
         if (settings.file() != null) {
             checkWritable(settings.file().toAbsolutePath());
         }
-        LogConfiguration configuration = new LogConfiguration(settings, RECENT::add);
+        LogConfiguration configuration = new LogConfiguration(settings, RECENT::add, standardError);
         // Pass the configuration when the context is created. Getting the context first would start
         // it with any configuration file that Log4j finds.
         LoggerContext context =
@@ -69,6 +99,7 @@ public final class Logging {
         if (context.getConfiguration() != configuration) {
             context.setConfiguration(configuration);
         }
+        queues = configuration.queues();
         forwardJavaLogging();
     }
 
@@ -102,9 +133,54 @@ public final class Logging {
                 .toLowerCase(Locale.ROOT);
     }
 
-    /** Flushes and closes the log. Later entries are lost. */
-    public static void stop() {
-        LogManager.shutdown(false, true);
+    /** Returns the dropped lines and the duration of the current write. */
+    public static LogHealth health() {
+        return queues.stream().map(LogQueue::health).reduce(LogHealth.GOOD, LogHealth::plus);
+    }
+
+    /**
+     * Writes the queued lines before the process exits. Returns after three seconds at most, even
+     * if the log is blocked. May be called before {@link #start}.
+     *
+     * @param lastText written to standard error after the queued lines; may be empty
+     */
+    public static void stop(String lastText) {
+        long skipFrom = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(EXIT_BACKLOG_MILLIS);
+        queues.forEach(queue -> queue.skipBacklogFrom(skipFrom));
+        Thread writer = new Thread(() -> writeLast(lastText), "log-exit");
+        writer.setDaemon(true);
+        Thread.interrupted(); // An interrupt may be the reason for the exit.
+        try {
+            try {
+                writer.start();
+                writer.join(EXIT_MILLIS);
+            } catch (OutOfMemoryError noThread) {
+                // Leave the text to the queue's thread, which is already running.
+                System.err.print(lastText);
+                TimeUnit.MILLISECONDS.sleep(EXIT_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void writeLast(String text) {
+        try {
+            if (!queues.isEmpty()) {
+                queues.get(0).flush();
+            }
+            new PrintStream(STANDARD_ERROR, true, StandardCharsets.UTF_8).print(text);
+            flush();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits, without a time limit, until the lines queued so far are written or dropped. */
+    static void flush() throws InterruptedException {
+        for (LogQueue queue : queues) {
+            queue.flush();
+        }
     }
 
     /**
@@ -164,7 +240,7 @@ public final class Logging {
 
         @Override
         public void close() {
-            // Nothing to do: Logging.stop closes Log4j.
+            // Nothing to do: the handler holds no resource.
         }
     }
 }

@@ -72,10 +72,27 @@ public final class ProcessMetrics {
                             ProcessMetrics::swapped);
         }
         java(metrics);
+        log(metrics);
         metrics.counters(
                 INTERNAL_ERRORS,
                 "Number of unexpected exceptions that were caught, by component.",
                 ProcessMetrics::internalErrors);
+    }
+
+    private static void log(MetricRegistry metrics) {
+        metrics.counter(
+                        "pd_log_dropped_lines_total",
+                        "Log lines that were dropped because the log was too slow or could not be"
+                                + " written.",
+                        () -> Logging.health().droppedLines())
+                .counter(
+                        "pd_log_dropped_audit_records_total",
+                        "Audit records among the dropped log lines.",
+                        () -> Logging.health().droppedAuditRecords())
+                .gauge(
+                        "pd_log_blocked_seconds",
+                        "Duration of the current write to the log, or 0.",
+                        () -> Logging.health().blockedMillis() / 1e3);
     }
 
     private static MetricSamples internalErrors() {

@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
@@ -16,6 +17,8 @@ import org.apache.logging.log4j.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LoggingTest {
     private static final long MEBIBYTE = 1 << 20;
@@ -28,7 +31,7 @@ class LoggingTest {
     }
 
     @Test
-    void writesEntriesFromTheLevelOnIntoTheFile() throws IOException {
+    void writesEntriesFromTheLevelOnIntoTheFile() throws Exception {
         Path file = folder.resolve("deep/pd.log");
         Logging.start(settings(file, 0));
         Logger own = LogManager.getLogger("org.pdtoolkit.server.Some");
@@ -41,6 +44,7 @@ class LoggingTest {
         own.warn("too fine again");
         assertEquals("error", Logging.level());
 
+        Logging.flush();
         List<String> lines = Files.readAllLines(file);
         assertEquals(2, lines.size(), lines.toString());
         assertTrue(lines.get(0).contains("level=info logger=Some "), lines.get(0));
@@ -48,7 +52,7 @@ class LoggingTest {
     }
 
     @Test
-    void librariesLogOnlyWarningsUnlessTheLevelIsDebug() throws IOException {
+    void librariesLogOnlyWarningsUnlessTheLevelIsDebug() throws Exception {
         Path file = folder.resolve("pd.log");
         Logging.start(settings(file, 0));
         Logger netty = LogManager.getLogger("io.netty.Some");
@@ -60,6 +64,7 @@ class LoggingTest {
         Logging.setLevel("debug");
         netty.info("from netty");
 
+        Logging.flush();
         String content = Files.readString(file);
         assertFalse(content.contains("too fine"), content);
         assertTrue(content.contains("level=warn logger=Some"), content);
@@ -68,7 +73,7 @@ class LoggingTest {
     }
 
     @Test
-    void rotatesAtTheSizeLimitAndKeepsTheNewestFiles() throws IOException {
+    void rotatesAtTheSizeLimitAndKeepsTheNewestFiles() throws Exception {
         Path file = folder.resolve("pd.log");
         Logging.start(settings(file, 2));
         Logger log = LogManager.getLogger("org.pdtoolkit.Some");
@@ -77,12 +82,40 @@ class LoggingTest {
             log.info("{} {}", i, filler);
         }
 
+        Logging.flush();
         try (Stream<Path> files = Files.list(folder)) {
             assertEquals(
                     List.of("pd.log", "pd.log.1", "pd.log.2"),
                     files.map(f -> f.getFileName().toString()).sorted().toList());
         }
         assertTrue(Files.size(folder.resolve("pd.log.1")) >= MEBIBYTE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pd.log, 0", "pd.log, 3", "pd[1]*.log, 0"})
+    void maxDaysDeletesOnlyRotatedFiles(String name, int backups) throws Exception {
+        List<Path> foreign =
+                Stream.of(".bak", ".1.gz", ".2024-01-31", ".20240131", ".0", ".01", ".", "2.1")
+                        .map(suffix -> folder.resolve(name + suffix))
+                        .collect(Collectors.toList());
+        foreign.add(folder.resolve("pd1-log.1"));
+        foreign.add(folder.resolve("pd1x.log.1"));
+        for (Path file : foreign) {
+            Files.setLastModifiedTime(Files.createFile(file), FileTime.fromMillis(0));
+        }
+        Path old = Files.createFile(folder.resolve(name + ".1"));
+        Files.setLastModifiedTime(old, FileTime.fromMillis(0));
+        Path file = folder.resolve(name);
+        Logging.start(new LogSettings(Level.INFO, false, false, file, 100, 1, backups));
+
+        LogManager.getLogger("org.pdtoolkit.Some").info("x".repeat(100));
+        LogManager.getLogger("org.pdtoolkit.Some").info("rotates");
+        Logging.flush();
+        backToStandardError(); // Waits for the deletion, which has its own thread.
+
+        assertEquals(List.of(), foreign.stream().filter(Files::notExists).toList());
+        assertEquals(backups > 0, Files.exists(old));
+        assertEquals(backups == 0, Files.exists(folder.resolve(name + ".2")));
     }
 
     @Test

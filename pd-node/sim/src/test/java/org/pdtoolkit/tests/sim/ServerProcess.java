@@ -199,11 +199,6 @@ final class ServerProcess implements TimeSource, ClusterExecutors {
         every(millis * World.MILLI, task);
     }
 
-    @Override
-    public void executeOnLogThread(Runnable task) {
-        task.run();
-    }
-
     ScheduledExecutorService timer() {
         return world.timer(this::enter);
     }

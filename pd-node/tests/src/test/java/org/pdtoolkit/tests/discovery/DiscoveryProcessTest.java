@@ -109,11 +109,8 @@ class DiscoveryProcessTest {
         second.kill();
         start(2, flag);
         Await.until("second member back", () -> endpoints.members(clientUrl(2)).isPresent());
-        assertTrue(
-                second.output()
-                        .contains(
-                                "discovery is ignored: the data directory is already initialized"),
-                second.output());
+        String ignored = "discovery is ignored: the data directory is already initialized";
+        Await.value(ignored, second::output, output -> output.contains(ignored));
     }
 
     /** Waits until the proxy returns PD's member list. */

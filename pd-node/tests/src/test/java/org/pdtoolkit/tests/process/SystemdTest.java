@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.NotifyListener;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /**
@@ -112,20 +113,18 @@ class SystemdTest {
 
             Files.writeString(config, "lease = 5\n[log]\nlevel = \"debug\"\n");
             reload(node);
-            assertTrue(
-                    node.output()
-                            .contains(
-                                    "configuration reloaded: log-level=debug at-next-start=lease"),
-                    node.output());
+            awaitLine(node, "configuration reloaded: log-level=debug at-next-start=lease");
 
             Files.writeString(config, "lease = \"long\"\n[log]\nlevel = \"error\"\n");
             reload(node);
-            assertTrue(
-                    node.output().contains("configuration not reloaded, keeping the old one"),
-                    node.output());
+            awaitLine(node, "configuration not reloaded, keeping the old one");
             assertTrue(node.isAlive());
             assertEquals(0, node.stop());
         }
+    }
+
+    private static void awaitLine(NodeProcess node, String text) {
+        Await.value(text, node::output, output -> output.contains(text));
     }
 
     private void reload(NodeProcess node) {

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.doctor;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.CheckReport;
@@ -9,7 +10,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberStates;
 
-/** Checks each member for internal errors and invalid stored records. */
+/** Checks each member for internal errors, invalid stored records and a failing log. */
 final class FailureChecks {
     private static final String PATH = "/pd/api/v1/admin/failures";
     static final String ERRORS = "errors";
@@ -21,6 +22,8 @@ final class FailureChecks {
      */
     private static final Duration RECENT = Duration.ofHours(1);
 
+    private static final String LOG = "log";
+    private static final long LOG_BLOCKED_MILLIS_MAX = 5_000;
     private static final int RECORDS_SHOWN_MAX = 10;
 
     private final ClusterView cluster;
@@ -46,6 +49,7 @@ final class FailureChecks {
                 Object failures = Json.parse(entry.getValue().value());
                 invalidRecords(Json.list(failures, "invalid_records"));
                 internalErrors(entry.getKey().name(), Json.list(failures, "internal_errors"));
+                log(entry.getKey().name(), Json.field(failures, "log"));
             } else if (!failure.isMissing()) {
                 report.notChecked(ERRORS, failure);
             } else {
@@ -99,10 +103,41 @@ final class FailureChecks {
         return Json.text(record, "blocks_scheduling").equals("true");
     }
 
+    private void log(String member, Object log) {
+        List<String> findings = new ArrayList<>();
+        String blocked = Json.text(log, "blocked_ms");
+        long blockedMillis = blocked.isEmpty() ? 0 : Long.parseLong(blocked);
+        if (blockedMillis > LOG_BLOCKED_MILLIS_MAX) {
+            findings.add("a write to the log has been blocked for " + blockedMillis / 1_000 + " s");
+        }
+        String time = Json.text(log, "last_drop_time");
+        if (!time.isEmpty() && isRecent(time)) {
+            findings.add(
+                    "%s log lines were dropped, including %s audit records, the last at %s"
+                            .formatted(
+                                    Json.text(log, "dropped_lines"),
+                                    Json.text(log, "dropped_audit_records"),
+                                    time));
+        }
+        if (!findings.isEmpty()) {
+            report.warning(
+                    LOG,
+                    member + ": " + String.join("; ", findings),
+                    "check the disk of the log file, or the program that reads the standard error"
+                            + " of "
+                            + member
+                            + ", such as journald");
+        }
+    }
+
+    private boolean isRecent(String time) {
+        return Instant.parse(time).isAfter(cluster.connection().now().minus(RECENT));
+    }
+
     private void internalErrors(String member, List<?> errors) {
         for (Object error : errors) {
             String time = Json.text(error, "last_time");
-            if (Instant.parse(time).isAfter(cluster.connection().now().minus(RECENT))) {
+            if (isRecent(time)) {
                 report.warning(
                         ERRORS,
                         "%s: internal error in %s (%s so far, the last at %s): %s"
