@@ -54,6 +54,11 @@ final class GroupView implements Consensus {
     }
 
     @Override
+    public boolean isSlow() {
+        return state.isSlow();
+    }
+
+    @Override
     public long memberId() {
         return memberId;
     }

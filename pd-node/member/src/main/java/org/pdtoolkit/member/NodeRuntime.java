@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -43,6 +44,7 @@ import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.loop.NodeMaintenance;
 import org.pdtoolkit.member.loop.RoundTrips;
 import org.pdtoolkit.member.loop.SnapshotTransfer;
+import org.pdtoolkit.member.loop.StallDetector;
 import org.pdtoolkit.member.loop.StoreQuota;
 import org.pdtoolkit.member.loop.Timings;
 import org.pdtoolkit.member.loop.VoterPromise;
@@ -437,7 +439,12 @@ public final class NodeRuntime implements AutoCloseable {
         return maintenance;
     }
 
-    /** Returns whether the consensus thread has made progress within the given time. */
+    /** Adds a thread without whose progress this member cannot lead; see {@link StallDetector}. */
+    public void watchThread(String name, LongSupplier steps) {
+        consensus.stalls().watch(name, steps);
+    }
+
+    /** Returns whether the consensus, apply and watched threads have made progress in this time. */
     public boolean isAlive(long withinMillis) {
         return consensus.isAlive(TimeUnit.MILLISECONDS.toNanos(withinMillis));
     }

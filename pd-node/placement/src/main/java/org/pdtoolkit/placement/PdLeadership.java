@@ -26,6 +26,14 @@ public interface PdLeadership {
         return serving();
     }
 
+    /**
+     * Returns whether another member is Raft leader while this node's election loop is stalled, and
+     * so can neither step down nor follow. {@link #leader} is then the Raft leader.
+     */
+    default boolean isBypassed() {
+        return false;
+    }
+
     /** Returns the PD leader known to this node. Returns this node only while it is serving. */
     Optional<Member> leader();
 

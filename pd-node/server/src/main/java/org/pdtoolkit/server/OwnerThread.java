@@ -6,6 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -22,6 +23,7 @@ final class OwnerThread implements Executor, AutoCloseable {
     private final String name;
     private final Consumer<Throwable> onFailure;
     private final ScheduledExecutorService thread;
+    private final AtomicLong finished = new AtomicLong();
 
     /**
      * @param onFailure receives the exception of a failed task
@@ -59,6 +61,10 @@ final class OwnerThread implements Executor, AutoCloseable {
         }
     }
 
+    long finishedTasks() {
+        return finished.get();
+    }
+
     private Runnable guarded(Runnable task) {
         return () -> {
             try {
@@ -66,6 +72,7 @@ final class OwnerThread implements Executor, AutoCloseable {
             } catch (RuntimeException | Error e) {
                 onFailure.accept(e);
             }
+            finished.incrementAndGet();
         };
     }
 

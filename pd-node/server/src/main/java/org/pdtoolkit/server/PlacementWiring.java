@@ -229,6 +229,7 @@ final class PlacementWiring implements Wiring {
     public void start() {
         driver.start();
         node.threads().cluster().every(tickMillis(), this::tick);
+        node.runtime().watchThread("cluster", node.threads().cluster()::finishedTasks);
         node.runtime().onElection(() -> node.threads().cluster().execute(this::tick));
         seed.logDifferences(() -> driver.clusterId() != 0, node.threads().timer());
     }

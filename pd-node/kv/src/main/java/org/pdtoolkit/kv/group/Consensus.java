@@ -85,10 +85,19 @@ public interface Consensus {
 
     /**
      * Returns false if a follower has reported to this leader that it has connections to too few
-     * voters to win an election. A follower notices a silent link only after some seconds.
+     * voters to win an election, or that it {@link #isSlow is slow}. A follower notices a silent
+     * link only after some seconds.
      */
     default boolean reachesQuorum(long memberId) {
         return true;
+    }
+
+    /**
+     * Returns whether this member's "apply" or "cluster" thread has made no progress for seconds,
+     * so that the state which they maintain may be outdated.
+     */
+    default boolean isSlow() {
+        return false;
     }
 
     /**

@@ -28,6 +28,7 @@ public final class GroupState {
     private volatile long diskDeadlineNanos = Long.MIN_VALUE;
     private volatile Set<Long> activePeers = Set.of();
     private volatile boolean cutOff;
+    private volatile boolean slow;
     private final Set<Long> cutOffPeers = ConcurrentHashMap.newKeySet();
     private volatile long retainedLease;
     private volatile long leaderChanges;
@@ -168,7 +169,16 @@ public final class GroupState {
         cutOff = value;
     }
 
-    /** Returns whether a follower's latest response to this leader said that it is cut off. */
+    /** Returns whether a thread of this member has made no progress for too long to lead. */
+    public boolean isSlow() {
+        return slow;
+    }
+
+    public void slow(boolean value) {
+        slow = value;
+    }
+
+    /** Returns whether a follower's latest response to this leader said it is cut off or slow. */
     public boolean isPeerCutOff(long peer) {
         return cutOffPeers.contains(peer);
     }

@@ -9,6 +9,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -95,6 +96,14 @@ public final class ApplyLoop implements Worker {
     private final PriorityQueue<Waiting> barriers =
             new PriorityQueue<>(Comparator.comparingLong(Waiting::index));
     private volatile boolean running = true;
+    private final AtomicLong steps = new AtomicLong();
+
+    /** Whether a task is running. */
+    private volatile boolean busy;
+
+    /** Whether that task installs a snapshot, which has no time limit. */
+    private volatile boolean installing;
+
     private volatile AuthListener authListener = AuthListener.NONE;
     private AppliedState applied;
     private long cutAtIndex;
@@ -222,6 +231,11 @@ public final class ApplyLoop implements Worker {
         return slow.sum();
     }
 
+    /** Returns the number of finished tasks and entries, for the {@link StallDetector}. */
+    long steps() {
+        return installing || (!busy && queue.isEmpty()) ? StallDetector.EXEMPT : steps.get();
+    }
+
     /** Reloads the member list in {@code rules} after {@link #install} has installed a snapshot. */
     void resetRules(MembershipRules rules) {
         rules.reset(membership.members(), membership.removed());
@@ -243,7 +257,9 @@ public final class ApplyLoop implements Worker {
         CompletableFuture<Void> done = new CompletableFuture<>();
         execute(
                 () -> {
+                    installing = true;
                     installNow(snapshot);
+                    installing = false;
                     done.complete(null);
                 });
         return done;
@@ -260,7 +276,7 @@ public final class ApplyLoop implements Worker {
     public void run() {
         try {
             while (running) {
-                queue.take().run();
+                run(queue.take());
             }
         } catch (InterruptedException e) {
             context.onFatal()
@@ -279,8 +295,15 @@ public final class ApplyLoop implements Worker {
     public void runOnce() {
         Runnable task = queue.poll();
         if (task != null) {
-            task.run();
+            run(task);
         }
+    }
+
+    private void run(Runnable task) {
+        busy = true;
+        task.run();
+        steps.incrementAndGet();
+        busy = false;
     }
 
     void apply(List<Item> items) {
@@ -288,6 +311,7 @@ public final class ApplyLoop implements Worker {
             if (item.entry().index() > applied.index()) {
                 long begin = context.now();
                 apply(item);
+                steps.incrementAndGet();
                 long taken = context.now() - begin;
                 if (taken > SLOW_NANOS) {
                     slow.increment();

@@ -63,6 +63,7 @@ public final class ConsensusLoop implements Worker {
     private final FastFailover succession;
     private final FenceHeartbeats fence;
     private final ElectionTimer timer;
+    private final StallDetector stalls;
     private final MembershipRules rules;
     private final ArrayBlockingQueue<Runnable> mailbox = new ArrayBlockingQueue<>(MAILBOX_MAX);
     private final Queue<SnapshotReport> snapshotReports = new ConcurrentLinkedQueue<>();
@@ -135,9 +136,16 @@ public final class ConsensusLoop implements Worker {
         this.fence =
                 new FenceHeartbeats(
                         context, raft.id(), state, transport, promise, () -> onElection.run());
+        this.stalls = new StallDetector(options);
+        stalls.watch("apply", apply::steps);
         this.succession =
                 new FastFailover(
-                        context, raft, transport, promise, () -> mailbox.offer(this::pollFailover));
+                        context,
+                        raft,
+                        transport,
+                        promise,
+                        stalls,
+                        () -> mailbox.offer(this::pollFailover));
         this.timer = new ElectionTimer(context, raft, state, transport, promise, succession);
     }
 
@@ -146,6 +154,8 @@ public final class ConsensusLoop implements Worker {
     /** Schedules a tick. Pending ticks are coalesced to avoid a burst after a stall. */
     public void tick() {
         fence.send();
+        stalls.tick();
+        state.slow(stalls.isSlow());
         tickDue.set(true);
         mailbox.offer(WAKE);
     }
@@ -202,9 +212,14 @@ public final class ConsensusLoop implements Worker {
         return done;
     }
 
-    /** Returns whether this thread has ticked within the given time. A hung disk stops ticks. */
+    /** Returns whether this thread and the watched ones have made progress within the time. */
     public boolean isAlive(long withinNanos) {
-        return installing || context.now() - tickedNanos <= withinNanos;
+        return (installing || context.now() - tickedNanos <= withinNanos)
+                && stalls.hasProgressedWithin(withinNanos);
+    }
+
+    public StallDetector stalls() {
+        return stalls;
     }
 
     /** Runs {@code task} on the consensus thread. Returns false if the mailbox is full. */
@@ -320,11 +335,23 @@ public final class ConsensusLoop implements Worker {
             if (state.diskDeadlineNanos() - now < options.diskFenceNanos() / 2) {
                 persist(HardState.EMPTY, List.of(), true);
             }
+            transferIfStuck();
         }
         if (transfer != null && --transfer.ticksLeft()[0] <= 0) {
             endTerm();
             transfer.done().completeExceptionally(new KvException(KvError.TIMEOUT));
             transfer = null;
+        }
+    }
+
+    /** Transfers leadership away from a stuck member, if a voter would do better. */
+    private void transferIfStuck() {
+        Status.PeerProgress heir = stalls.isStuck() && mayLead() ? followers.steadyHeir() : null;
+        if (heir != null) {
+            LOG.warn(
+                    "this leader is stuck, transferring leadership: to={}",
+                    apply.nameOf(heir.id()));
+            startTransfer(heir.id(), new CompletableFuture<>());
         }
     }
 

@@ -71,6 +71,9 @@ final class ElectionTimer {
         if (promise.isInherited(context.now())) {
             return true; // A candidate votes for itself.
         }
+        if (failover.defersToOthers()) {
+            return true;
+        }
         return raft.leader() != 0
                 && ((promise.silentTicks() < graceTicks && !failover.isLeaderGone())
                         || !promise.isExpired(context.now()));

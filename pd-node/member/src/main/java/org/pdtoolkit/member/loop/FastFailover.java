@@ -30,6 +30,12 @@ public final class FastFailover {
      */
     public static final int TURN_TICKS = 3;
 
+    /**
+     * The election timeouts without a leader after which a slow member campaigns all the same. Its
+     * log may be the only one that can win, and it hands over once another voter has caught up.
+     */
+    private static final int SLOW_MEMBER_TIMEOUTS = 10;
+
     private static final long NONE = -1;
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
@@ -38,6 +44,7 @@ public final class FastFailover {
     private final PeerNetwork transport;
     private final VoterPromise promise;
     private final LeaderProbe probe;
+    private final StallDetector stalls;
     private final Runnable wake;
     private final long tickNanos;
 
@@ -60,12 +67,14 @@ public final class FastFailover {
             RaftNode raft,
             PeerNetwork transport,
             VoterPromise promise,
+            StallDetector stalls,
             Runnable wake) {
         this.context = context;
         this.raft = raft;
         this.transport = transport;
         this.promise = promise;
         this.probe = new LeaderProbe(context, raft, transport, promise);
+        this.stalls = stalls;
         this.wake = wake;
         // Without pre-vote, a campaign would depose a leader that has not connected yet.
         this.restarted =
@@ -139,7 +148,7 @@ public final class FastFailover {
 
     /** Returns whether this voter has a campaign scheduled. A new term cancels the campaign. */
     private boolean isCampaignScheduled() {
-        if (raft.role() != Role.FOLLOWER || !raft.isPromotable()) {
+        if (raft.role() != Role.FOLLOWER || !raft.isPromotable() || defersToOthers()) {
             return false;
         }
         if (raft.leader() != 0) {
@@ -147,6 +156,14 @@ public final class FastFailover {
             return isLeaderGone();
         }
         return turnTerm == raft.term();
+    }
+
+    /** Returns whether this member is slow, and so leaves the election to the other voters. */
+    boolean defersToOthers() {
+        return stalls.isSlow()
+                && promise.silentTicks()
+                        < (long) SLOW_MEMBER_TIMEOUTS * context.options().electionTicks()
+                && raft.status().confState().voters().size() > 1;
     }
 
     boolean isLeaderGone() {

@@ -29,7 +29,8 @@ final class FenceHeartbeats {
     private static final byte MARKER = 'F';
 
     /**
-     * The rejectHint of a response from a voter that reaches no quorum. Earlier versions ignore it.
+     * The rejectHint of a response from a voter that must not get the leadership, because it
+     * reaches no quorum or is slow ({@link StallDetector}). Earlier versions ignore it.
      */
     private static final long CUT_OFF = 1;
 
@@ -189,7 +190,7 @@ final class FenceHeartbeats {
                                 message.from(),
                                 message.term(),
                                 message.context())
-                        .rejectHint(state.isCutOff() ? CUT_OFF : 0)
+                        .rejectHint(state.isCutOff() || state.isSlow() ? CUT_OFF : 0)
                         .build());
         return true;
     }

@@ -21,6 +21,9 @@ final class FollowerProgress {
     private final GroupState state;
     private final Map<Long, Long> lastActive = new HashMap<>();
 
+    /** When each peer last reported that it must not get the leadership. */
+    private final Map<Long, Long> lastUnfit = new HashMap<>();
+
     FollowerProgress(NodeContext context, RaftNode raft, GroupState state) {
         this.context = context;
         this.raft = raft;
@@ -55,17 +58,37 @@ final class FollowerProgress {
             if (peer.recentActive()) {
                 lastActive.put(peer.id(), now);
             }
+            if (state.isPeerCutOff(peer.id())) {
+                lastUnfit.put(peer.id(), now);
+            }
         }
+        lastUnfit.values().removeIf(seen -> now - seen > context.options().diskFenceNanos());
         long timeout = context.options().electionTimeoutMillis() * 1_000_000L;
         lastActive.values().removeIf(seen -> now - seen > timeout);
         state.activePeers(Set.copyOf(lastActive.keySet()));
     }
 
-    /** Returns the voter with the longest log among those that can win an election, or null. */
+    /**
+     * Returns the other voter with the longest log among those that can win an election, or null.
+     */
     Status.PeerProgress heir() {
+        return heirExcept(Set.of());
+    }
+
+    /**
+     * Like {@link #heir}, but skips the voters that were slow until recently. After an entry that
+     * takes long on every member, a follower may finish a moment before the leader.
+     */
+    Status.PeerProgress steadyHeir() {
+        return heirExcept(lastUnfit.keySet());
+    }
+
+    private Status.PeerProgress heirExcept(Set<Long> skipped) {
         Status.PeerProgress heir = null;
         for (Status.PeerProgress peer : raft.status().progress()) {
             if (!peer.learner()
+                    && peer.id() != raft.id()
+                    && !skipped.contains(peer.id())
                     && peer.recentActive()
                     && !state.isPeerCutOff(peer.id())
                     && (heir == null || peer.match() > heir.match())) {

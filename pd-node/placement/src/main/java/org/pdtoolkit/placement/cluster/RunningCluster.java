@@ -263,6 +263,11 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
 
     /** Runs periodic work. Called on the "regions" thread about every 10 ms. */
     public void tick() {
+        if (activeTerm != null && leadership.isBypassed()) {
+            // The "cluster" thread may be stuck, and unable to end the term.
+            activeTerm = null;
+            end();
+        }
         if (ledger != null) {
             ledger.tick();
         }

@@ -224,6 +224,9 @@ public final class PlacementDriver
 
     @Override
     public Optional<Member> leader() {
+        if (isBypassed()) {
+            return raftLeader();
+        }
         Services current = services;
         long id = current == null ? 0 : current.election.knownLeaderId();
         if (id == 0 || (id == consensus.memberId() && !serving())) {
@@ -240,7 +243,16 @@ public final class PlacementDriver
 
     @Override
     public boolean promoted() {
-        return servingTerm != null;
+        return servingTerm != null && !isBypassed();
+    }
+
+    @Override
+    public boolean isBypassed() {
+        if (!consensus.isSlow()) {
+            return false;
+        }
+        long leader = consensus.leaderId();
+        return leader != 0 && leader != consensus.memberId();
     }
 
     @Override
@@ -418,7 +430,8 @@ public final class PlacementDriver
                                         + memberName
                                         + (consensus.reachesQuorum(target.get().id())
                                                 ? " is a learner or is not responding"
-                                                : " cannot reach a quorum of voters"));
+                                                : " cannot reach a quorum of voters, or has a"
+                                                        + " stuck thread"));
                     }
                     return current.election.transferTo(target.get().id(), "transfer requested");
                 });

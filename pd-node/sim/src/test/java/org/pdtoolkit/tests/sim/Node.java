@@ -45,11 +45,13 @@ final class Node {
 
     /** Scheduling state of one simulated worker thread of the running process. */
     private static final class Slot {
+        private final String name;
         private final Worker worker;
         private boolean scheduled;
         private boolean busy;
 
-        Slot(Worker worker) {
+        Slot(String name, Worker worker) {
+            this.name = name;
             this.worker = worker;
         }
     }
@@ -88,6 +90,7 @@ final class Node {
     private boolean ended;
     private int pauses;
     private boolean ownerBusy;
+    private long ownerSteps;
     private boolean observing;
 
     /** Adds services to each new process, before its PD leader election starts. */
@@ -230,6 +233,7 @@ final class Node {
             runtime.start();
             ended &= mine != life;
             driver().start();
+            runtime.watchThread("cluster", () -> ownerSteps);
             runtime.onElection(() -> own(mine, placement::tick));
             world.at(placementTickNanos, "placement", () -> placementTick(mine));
             pokeWorkers();
@@ -473,6 +477,7 @@ final class Node {
                 mine,
                 () -> {
                     task.run();
+                    ownerSteps++;
                     ownerBusy = false;
                 });
     }
@@ -553,6 +558,14 @@ final class Node {
         stuckUntil = world.now() + nanos;
     }
 
+    /** Blocks or releases the "cluster" thread or a worker, between two of its tasks. */
+    void setBlocked(String thread, boolean blocked) {
+        if (thread.equals("cluster")) {
+            ownerBusy = blocked;
+        }
+        slots.stream().filter(slot -> slot.name.equals(thread)).forEach(s -> s.busy = blocked);
+    }
+
     private void maybeStall() {
         if (!observing && stalls > 0 && world.chance(stalls)) {
             world.count("fault.stalled thread");
@@ -605,7 +618,7 @@ final class Node {
 
         @Override
         public Runnable start(String worker, Worker work) {
-            slots.add(new Slot(work));
+            slots.add(new Slot(worker, work));
             return () -> {};
         }
 
