@@ -1,7 +1,6 @@
 package org.pdtoolkit.tests.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -25,6 +24,7 @@ import org.pdtoolkit.tests.support.Ports;
 @Tag("slow")
 class StalledLogTest {
     private static final Pattern BLOCKED = Pattern.compile("\"blocked_ms\": \\d{3,}");
+    private static final Pattern METRIC = Pattern.compile("\npd_log_blocked_seconds [0.]*[1-9]");
 
     @TempDir Path directory;
 
@@ -56,14 +56,13 @@ class StalledLogTest {
                     "a blocked log",
                     () -> {
                         send("POST", "/pd/api/v1/config", large);
-                        return BLOCKED.matcher(send("GET", "/pd/api/v1/admin/failures", "").body())
-                                .find();
+                        String failures = send("GET", "/pd/api/v1/admin/failures", "").body();
+                        return BLOCKED.matcher(failures).find()
+                                && METRIC.matcher(send("GET", "/metrics", "").body()).find();
                     });
 
             assertEquals(200, send("POST", "/v3/kv/compaction", "{\"revision\":2}").statusCode());
             assertEquals(200, send("POST", "/v3/kv/put", "{\"key\":\"YQ==\"}").statusCode());
-            String metrics = send("GET", "/metrics", "").body();
-            assertTrue(metrics.matches("(?s).*\npd_log_blocked_seconds [0.]*[1-9].*"), metrics);
             systemd.clear();
             node.hangUp();
             systemd.await("READY=1");
