@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Not thread-safe; use only on the timer thread.
  */
 final class EarlyCompactor {
-    /** A full store is compacted at this interval, and keeps the history of one interval. */
+    /** A full store is compacted at this interval if that helps, and keeps one interval. */
     private static final long FULL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private long lastCompacted;
@@ -38,13 +38,15 @@ final class EarlyCompactor {
      *
      * @param compacted the store's compact revision
      * @param usage the used share of the quota; at least 1 while writes are refused
+     * @param compactable whether the history is large enough for a compaction to help a full store
      */
-    OptionalLong due(long nowNanos, long revision, long compacted, double usage) {
+    OptionalLong due(
+            long nowNanos, long revision, long compacted, double usage, boolean compactable) {
         floor = compacted == lastCompacted ? Math.min(floor, usage) : usage;
         lastCompacted = compacted;
         long target = 0;
         if (nowNanos - sampleNanos >= FULL_INTERVAL_NANOS) {
-            target = usage >= 1 ? sampleRevision : 0;
+            target = usage >= 1 && compactable ? sampleRevision : 0;
             sampleNanos = nowNanos;
             sampleRevision = revision;
         }

@@ -37,7 +37,12 @@ final class HistoryCompaction {
                 .due(nowNanos, machine.revision(), leading)
                 .ifPresent(revision -> compact(revision, "history compacted"));
         if (policy.early()) {
-            early.due(nowNanos, machine.revision(), machine.compactRevision(), quota.usage())
+            early.due(
+                            nowNanos,
+                            machine.revision(),
+                            machine.compactRevision(),
+                            quota.usage(),
+                            quota.hasCompactableHistory())
                     .ifPresent(
                             revision ->
                                     compact(

@@ -27,6 +27,7 @@ import org.pdtoolkit.kv.lease.LeaseIds;
 import org.pdtoolkit.kv.machine.KvLimits;
 import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.member.disk.ConfStateCodec;
+import org.pdtoolkit.member.disk.DiskFullBackoff;
 import org.pdtoolkit.member.disk.RaftLog;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.HistoryFormat;
@@ -152,7 +153,7 @@ public final class NodeRuntime implements AutoCloseable {
         log = openLog(applied);
         directory = new PeerDirectory(context, transport, options.advertisePeerUrls());
         RaftNode raft = raftNode(log, applied.index());
-        snapshots = new SnapshotTransfer(ordered, storage.snapshots());
+        snapshots = new SnapshotTransfer(ordered, storage.snapshots(), diskFullBackoff());
         corruption = new CorruptionCheck(context, decision, machine, membership, state);
         apply =
                 new ApplyLoop(
@@ -178,7 +179,15 @@ public final class NodeRuntime implements AutoCloseable {
         maintenance = new NodeMaintenance(ordered, machine, state, apply);
         corruption.connect(kv);
         publication = new MemberPublisher(context, options, decision, membership, state, kv);
-        quota = new StoreQuota(self.memberId(), numbers.store(), ordered, machine, kv, maintenance);
+        quota =
+                new StoreQuota(
+                        self.memberId(),
+                        numbers.store(),
+                        ordered,
+                        machine,
+                        kv,
+                        maintenance,
+                        diskFullBackoff());
         kv.setQuota(quota);
         compaction = new HistoryCompaction(numbers.compaction(), context.now(), machine, kv, quota);
         view = new GroupView(identity.memberId(), state, membership, consensus);
@@ -596,6 +605,10 @@ public final class NodeRuntime implements AutoCloseable {
     private void compactHistory() {
         compaction.poll(context.now(), state.leading());
         apply.offer(apply::continueCompaction);
+    }
+
+    private DiskFullBackoff diskFullBackoff() {
+        return new DiskFullBackoff(context::now, () -> options.dataDir().toFile().getUsableSpace());
     }
 
     private void compactLog(long index) {

@@ -2,6 +2,8 @@ package org.pdtoolkit.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.pdtoolkit.member.TestCluster.error;
+import static org.pdtoolkit.member.TestCluster.get;
 import static org.pdtoolkit.member.TestCluster.put;
 
 import java.nio.file.Path;
@@ -10,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Alarm;
+import org.pdtoolkit.kv.KvError;
+import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.loop.CorruptionCheck;
 import org.pdtoolkit.storage.Batch;
@@ -57,6 +61,27 @@ class CorruptionCheckTest {
             List<Alarm> expected = List.of(new Alarm(id, Alarm.Type.CORRUPT, false));
             cluster.await(() -> cluster.nodes().stream().allMatch(n -> !alarms(n).isEmpty()));
             cluster.nodes().forEach(node -> assertEquals(expected, alarms(node)));
+        }
+    }
+
+    @Test
+    void commandsThatTheAlarmRejectsAreNotWrittenToTheLog() throws Exception {
+        try (TestCluster cluster = TestCluster.steady(directory)) {
+            NodeRuntime leader = cluster.leader();
+            NodeRuntime follower = cluster.followers().get(0);
+            get(leader.alarms().activate(1, Alarm.Type.CORRUPT));
+            get(follower.etcd().barrier());
+            long last = leader.lastLogEntry().index();
+            Op.Put write = Op.Put.of(Bytes.utf8("k"), Bytes.EMPTY);
+            for (NodeRuntime node : List.of(leader, follower)) {
+                assertEquals(KvError.CORRUPT, error(node.kv().put(write)));
+                assertEquals(KvError.CORRUPT, error(node.kv().leaseGrant(0, 5)));
+                assertEquals(KvError.CORRUPT, error(node.kv().leaseRevoke(7)));
+                assertEquals(KvError.CORRUPT, error(node.etcd().compact(1, false)));
+            }
+            assertEquals(last, leader.lastLogEntry().index());
+            get(leader.alarms().deactivate(1, Alarm.Type.CORRUPT));
+            get(follower.kv().put(write));
         }
     }
 

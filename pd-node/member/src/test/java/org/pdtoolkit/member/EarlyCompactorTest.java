@@ -23,19 +23,23 @@ class EarlyCompactorTest {
             double usage = live + perSecond * (revision - Math.max(first, compacted));
             assertTrue(usage < 1, "full at " + second);
             compacted =
-                    compactor.due(second * SECOND, revision, compacted, usage).orElse(compacted);
+                    compactor
+                            .due(second * SECOND, revision, compacted, usage, true)
+                            .orElse(compacted);
             assertTrue(revision - compacted >= keptSecondsMin, "too little kept at " + second);
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"0.49, 0", "0.8, 1", "1.1, 18"})
-    void steadyUsageIsCompactedRepeatedlyOnlyIfFull(double usage, int expected) {
+    @CsvSource({"0.49, true, 0", "0.8, true, 1", "1.1, true, 18", "1.1, false, 1"})
+    void steadyUsageIsCompactedRepeatedlyOnlyIfFullOfHistory(
+            double usage, boolean compactable, int expected) {
         EarlyCompactor compactor = new EarlyCompactor(0, 0);
         long compacted = 0;
         int compactions = 0;
         for (long second = 0; second < 95; second++) {
-            OptionalLong due = compactor.due(second * SECOND, 100 + second, compacted, usage);
+            OptionalLong due =
+                    compactor.due(second * SECOND, 100 + second, compacted, usage, compactable);
             compacted = due.orElse(compacted);
             compactions += due.isPresent() ? 1 : 0;
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,8 @@ import org.pdtoolkit.tests.support.Await;
 class QuotaTest {
     private static final int QUOTA_BYTES = 2_000_000;
     private static final String VALUE = "v".repeat(50_000);
+    private static final String PUT = "etcdserverpb.KV/Put";
+    private static final String RANGE = "etcdserverpb.KV/Range";
     private static final String KEYSPACES = "/pd/api/v2/keyspaces";
 
     @TempDir private Path directory;
@@ -79,6 +82,33 @@ class QuotaTest {
                                     .text()
                                     .contains("compacted"));
         }
+    }
+
+    /** Uses both backends at once, because the test mostly waits for PD's timestamp saves. */
+    @Test
+    void aStoreFullOfLiveKeysIsLeftAloneUntilSomeAreDeleted() {
+        String quota = "--quota-backend-bytes=" + QUOTA_BYTES;
+        try (GuardedNode file = new GuardedNode(directory.resolve("file"), quota);
+                GuardedNode h2 = new GuardedNode(directory.resolve("h2"), quota, "--storage=h2")) {
+            List<GuardedNode> nodes = List.of(file, h2);
+            for (GuardedNode node : nodes) {
+                fill(node, PUT, n -> "key: 'k" + n + "' value: '" + VALUE + "'");
+            }
+            List<Long> filled = nodes.stream().map(QuotaTest::revision).toList();
+            for (int i = 0; i < nodes.size(); i++) {
+                GuardedNode node = nodes.get(i);
+                long kept = filled.get(i) + 1;
+                Await.until("four timestamp saves", () -> revision(node) >= kept + 3);
+                node.require(RANGE, "key: 'a' revision: " + kept);
+                assertFalse(node.call(PUT, "key: 'a'").ok());
+                node.require("etcdserverpb.KV/DeleteRange", "key: 'k1' range_end: 'k4'");
+            }
+            nodes.forEach(node -> TestNodes.awaitOk(node.client(), PUT, "key: 'a'"));
+        }
+    }
+
+    private static long revision(GuardedNode node) {
+        return Long.parseLong(node.require(RANGE, "key: 'a'").field("revision"));
     }
 
     private static void compact(GuardedNode node) {

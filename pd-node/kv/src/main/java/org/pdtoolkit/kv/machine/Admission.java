@@ -70,7 +70,7 @@ final class Admission {
         }
     }
 
-    private static boolean touchesKeys(Command command) {
+    static boolean touchesKeys(Command command) {
         return switch (command.kind()) {
             case WRITE, LEASE_GRANT, LEASE_REVOKE, COMPACT, SKIP_REVISIONS -> true;
             case ON_BEHALF, AUTH, ALARM_SET, ALARM_CLEAR -> false;

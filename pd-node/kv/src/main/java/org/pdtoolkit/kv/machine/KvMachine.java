@@ -22,6 +22,7 @@ import org.pdtoolkit.kv.auth.AuthStore;
 import org.pdtoolkit.kv.auth.OpAccess;
 import org.pdtoolkit.kv.lease.LeaseTable;
 import org.pdtoolkit.kv.mvcc.HistoryHash;
+import org.pdtoolkit.kv.mvcc.HistorySize;
 import org.pdtoolkit.kv.mvcc.IndexSize;
 import org.pdtoolkit.kv.mvcc.LeaseMove;
 import org.pdtoolkit.kv.mvcc.MvccState;
@@ -343,6 +344,17 @@ public final class KvMachine {
     /** Returns the size of the in-memory key index. */
     public IndexSize indexSize() {
         return mvcc.size();
+    }
+
+    /** Returns how much space compaction can free, and has freed. Thread-safe. */
+    public HistorySize historySize() {
+        return mvcc.historySize();
+    }
+
+    /** Returns whether the CORRUPT alarm is set and forbids the command. Thread-safe. */
+    public boolean refusesAsCorrupt(Command command) {
+        return alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT)
+                && Admission.touchesKeys(command);
     }
 
     /** Returns the number of leases granted since the state machine was loaded. */

@@ -20,6 +20,9 @@ import org.pdtoolkit.storage.Space;
  * <p>Not thread-safe; use only on the "apply" thread.
  */
 final class Compactor {
+    /** The approximate size of a version without its key and value, in the index and on disk. */
+    private static final int VERSION_BYTES = 128;
+
     private record Tombstone(Bytes key, Version version) {}
 
     /**
@@ -32,6 +35,7 @@ final class Compactor {
         private int tombstonesTaken;
         private int keys;
         private long keyBytes;
+        private long bytes;
         private KeyIndex index;
 
         /** Returns the key index without the keys that this step removes. */
@@ -49,16 +53,25 @@ final class Compactor {
     private long keys;
     private long keyBytes;
     private long versions;
+    private long totalBytes;
+    private long compactableBytes;
+    private long freedBytes;
 
-    void add(Bytes key, Version version) {
+    void add(Bytes key, Version version, int valueBytes) {
+        // The index holds a key twice.
+        version.setBytes(VERSION_BYTES + 2 * key.size() + valueBytes);
+        totalBytes += version.bytes();
         versions++;
         if (version.older() != null) {
+            // A tombstone has been counted since it was added.
+            compactableBytes += version.older().live() ? version.older().bytes() : 0;
             superseders.add(version);
         } else {
             keys++;
             keyBytes += key.size();
         }
         if (!version.live()) {
+            compactableBytes += version.bytes();
             tombstones.add(new Tombstone(key, version));
         }
     }
@@ -78,6 +91,7 @@ final class Compactor {
             }
             batch.delete(Space.HISTORY, newer.older().id().toKey());
             step.cuts.add(newer);
+            step.bytes += newer.older().bytes();
             step.supersedersTaken++;
             records++;
         }
@@ -92,6 +106,7 @@ final class Compactor {
                 batch.delete(Space.HISTORY, tombstone.version().id().toKey());
                 step.index = step.index.without(tombstone.key());
                 step.keys++;
+                step.bytes += tombstone.version().bytes();
                 step.keyBytes += tombstone.key().size();
                 records++;
             }
@@ -110,6 +125,13 @@ final class Compactor {
         keys -= step.keys;
         keyBytes -= step.keyBytes;
         versions -= step.cuts.size() + step.keys;
+        totalBytes -= step.bytes;
+        compactableBytes -= step.bytes;
+        freedBytes += step.bytes;
+    }
+
+    HistorySize historySize() {
+        return new HistorySize(compactableBytes, freedBytes);
     }
 
     /** Returns the size of the index, counted from the records added and not yet deleted. */
@@ -130,5 +152,8 @@ final class Compactor {
         keys = 0;
         keyBytes = 0;
         versions = 0;
+        freedBytes += totalBytes;
+        totalBytes = 0;
+        compactableBytes = 0;
     }
 }

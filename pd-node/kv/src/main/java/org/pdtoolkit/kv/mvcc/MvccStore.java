@@ -57,6 +57,7 @@ public final class MvccStore {
     private final Object reloading = new Object();
     private volatile MvccState state;
     private volatile IndexSize size;
+    private volatile HistorySize historySize;
 
     /**
      * A seqlock counter that is odd while a snapshot is being installed. A read is retried if the
@@ -82,6 +83,11 @@ public final class MvccStore {
     /** Returns the size of the in-memory index. Thread-safe. */
     public IndexSize size() {
         return size;
+    }
+
+    /** Returns the size of the history. Thread-safe. */
+    public HistorySize historySize() {
+        return historySize;
     }
 
     /**
@@ -150,9 +156,11 @@ public final class MvccStore {
         List<KeyValue> changes = staged.txn.changes();
         List<Version> versions = staged.txn.versions();
         for (int i = 0; i < versions.size(); i++) {
-            compactor.add(changes.get(i).key(), versions.get(i));
+            KeyValue change = changes.get(i);
+            compactor.add(change.key(), versions.get(i), change.value().size());
         }
         size = compactor.size();
+        historySize = compactor.historySize();
     }
 
     /** Returns whether compaction has records left to delete. */
@@ -197,12 +205,13 @@ public final class MvccStore {
                                         pair.lease(),
                                         older);
                 heads.put(pair.key(), version);
-                compactor.add(pair.key(), version);
+                compactor.add(pair.key(), version, record.value().size() - pair.key().size());
                 revision = id.revision();
             }
             List<Map.Entry<Bytes, Version>> entries = new ArrayList<>(heads.entrySet());
             entries.sort(Map.Entry.comparingByKey());
             size = compactor.size();
+            historySize = compactor.historySize();
             return new MvccState(revision, compactRevision(view), KeyIndex.ofSorted(entries));
         }
     }

@@ -12,6 +12,9 @@ public final class Version {
     private final long lease;
     private final int sub;
 
+    /** The estimated size of this version, which only {@link Compactor} sets and reads. */
+    private int bytes;
+
     /**
      * The previous version of the key. Volatile, so that a reader that finds the list truncated by
      * compaction also sees the new compact revision.
@@ -61,6 +64,14 @@ public final class Version {
     /** Returns true for a put and false for a tombstone. */
     public boolean live() {
         return version != 0;
+    }
+
+    int bytes() {
+        return bytes;
+    }
+
+    void setBytes(int bytes) {
+        this.bytes = bytes;
     }
 
     Version older() {

@@ -9,6 +9,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.mvcc.HistorySize;
 import org.pdtoolkit.kv.mvcc.IndexSize;
 
 /** Tests memory accounting for the key index and for responses. */
@@ -27,6 +28,26 @@ class IndexSizeTest {
         machine.compact(machine.kv.revision());
         machine.sweep();
         assertEquals(new IndexSize(1, 1, 1), machine.kv.indexSize());
+    }
+
+    @Test
+    void compactionFreesExactlyTheHistoryThatWasCounted() {
+        machine.put("live", "v".repeat(100_000));
+        assertEquals(new HistorySize(0, 0), machine.kv.historySize());
+        machine.put("shrunk", "v".repeat(50_000));
+        machine.put("shrunk", "v");
+        machine.put("deleted", "v".repeat(20_000));
+        machine.delete("deleted");
+        machine.put("recreated", "v");
+        machine.delete("recreated");
+        machine.put("recreated", "v");
+        assertEquals(70_000, machine.kv.historySize().compactableBytes(), 1_000);
+        machine.restart();
+        long history = machine.kv.historySize().compactableBytes();
+        assertEquals(70_000, history, 1_000);
+        machine.compact(machine.kv.revision());
+        machine.sweep();
+        assertEquals(new HistorySize(0, history), machine.kv.historySize());
     }
 
     @Test

@@ -322,7 +322,26 @@ public final class KvService implements EtcdKv {
      * leaderTerm}. Does nothing after that term, because a later leader may have renewed the lease.
      */
     public void revokeExpired(long id, long leaderTerm) {
-        propose(Envelope.Kind.KV, new Command.LeaseRevoke(id).encode(), leaderTerm);
+        proposeInternal(new Command.LeaseRevoke(id), leaderTerm);
+    }
+
+    /**
+     * Proposes one of this member's own commands, unless the CORRUPT alarm would reject it on
+     * apply. Elections, lease expiry and compaction retry for as long as the alarm is set, and each
+     * attempt would be written to the log of every member.
+     */
+    private CompletableFuture<Outcome> proposeInternal(Command command, long onlyTerm) {
+        if (!machine.refusesAsCorrupt(command)) {
+            return propose(Envelope.Kind.KV, command.encode(), onlyTerm);
+        }
+        // The alarm may already be cleared in an entry that this member has not applied.
+        return barrier()
+                .thenCompose(
+                        current ->
+                                machine.refusesAsCorrupt(command)
+                                        ? CompletableFuture.failedFuture(
+                                                new KvException(KvError.CORRUPT))
+                                        : propose(Envelope.Kind.KV, command.encode(), onlyTerm));
     }
 
     /** Proposes an entry of the given kind. */
@@ -457,6 +476,9 @@ public final class KvService implements EtcdKv {
      * rejected.
      */
     public CompletableFuture<Outcome> command(Command command) {
+        if (client == null && !addsAuthRecord(command)) {
+            return proposeInternal(command, term).thenApply(KvService::accepted);
+        }
         Command signed;
         try {
             signed = client == null ? command : new Command.OnBehalf(callerOf(command), command);

@@ -84,11 +84,16 @@ public final class NodeMaintenance implements Maintenance {
         return apply.reclaim();
     }
 
-    /** Defragments the store after the revisions of the last compaction are deleted. */
-    CompletableFuture<Void> reclaimCompacted() {
+    /**
+     * Defragments the store after the revisions of the last compaction are deleted.
+     *
+     * @return the total that compactions had freed when the defragmentation began
+     */
+    CompletableFuture<Long> reclaimCompacted() {
         CompletableFuture<Void> deleted = new CompletableFuture<>();
         apply.awaitCompaction(deleted);
-        return deleted.thenCompose(done -> apply.reclaim());
+        return deleted.thenApply(done -> machine.historySize().freedBytes())
+                .thenCompose(freed -> apply.reclaim().thenApply(done -> freed));
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.member.disk.ConfStateCodec;
+import org.pdtoolkit.member.disk.DiskFullBackoff;
 import org.pdtoolkit.member.peer.PeerHandler;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.Snapshot;
@@ -24,6 +25,7 @@ import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.Space;
+import org.pdtoolkit.storage.StorageException;
 
 /**
  * Streams snapshots from the ordered store to a peer, and installs received snapshots from a
@@ -44,18 +46,29 @@ public final class SnapshotTransfer {
 
     private final OrderedStore store;
     private final SnapshotStore files;
+    private final DiskFullBackoff backoff;
     private final Map<Long, SnapshotStore.SnapshotId> received = new ConcurrentHashMap<>();
 
-    public SnapshotTransfer(OrderedStore store, SnapshotStore files) {
+    public SnapshotTransfer(OrderedStore store, SnapshotStore files, DiskFullBackoff backoff) {
         this.store = store;
         this.files = files;
+        this.backoff = backoff;
     }
 
     public PeerHandler.SnapshotSource source() {
         return new Source(store.view());
     }
 
+    /**
+     * Returns the sink for an incoming snapshot.
+     *
+     * @throws IllegalStateException if the last snapshot filled the disk, and no retry is due
+     */
     public PeerHandler.SnapshotSink sink(Message message, Consumer<Message> complete) {
+        if (!backoff.isDue()) {
+            throw new IllegalStateException(
+                    "the last snapshot did not fit on the disk; free some space");
+        }
         return new Sink(message, complete);
     }
 
@@ -137,6 +150,7 @@ public final class SnapshotTransfer {
         private final Message message;
         private final Consumer<Message> complete;
         private final SnapshotStore.Writer writer;
+        private boolean diskFull;
 
         Sink(Message message, Consumer<Message> complete) {
             this.message = message;
@@ -146,12 +160,34 @@ public final class SnapshotTransfer {
 
         @Override
         public OutputStream stream() {
-            return writer.stream();
+            return new OutputStream() {
+                @Override
+                public void write(int b) throws IOException {
+                    write(new byte[] {(byte) b}, 0, 1);
+                }
+
+                @Override
+                public void write(byte[] bytes, int from, int length) throws IOException {
+                    try {
+                        writer.stream().write(bytes, from, length);
+                    } catch (IOException | StorageException.Full e) {
+                        diskFull = true;
+                        throw e;
+                    }
+                }
+            };
         }
 
         @Override
         public void complete() {
-            SnapshotStore.SnapshotId id = writer.publish();
+            SnapshotStore.SnapshotId id;
+            try {
+                id = writer.publish();
+            } catch (StorageException.Full e) {
+                diskFull = true;
+                throw e;
+            }
+            backoff.reset();
             received.put(id.index(), id);
             complete.accept(message);
         }
@@ -159,6 +195,9 @@ public final class SnapshotTransfer {
         @Override
         public void close() {
             writer.close();
+            if (diskFull) {
+                backoff.onFailure();
+            }
         }
     }
 

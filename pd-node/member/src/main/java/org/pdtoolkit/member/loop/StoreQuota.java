@@ -1,7 +1,6 @@
 package org.pdtoolkit.member.loop;
 
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.Alarm;
@@ -12,6 +11,7 @@ import org.pdtoolkit.kv.auth.AlarmTable;
 import org.pdtoolkit.kv.machine.Command;
 import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.kv.txn.OpCost;
+import org.pdtoolkit.member.disk.DiskFullBackoff;
 import org.pdtoolkit.member.start.StoreBounds;
 import org.pdtoolkit.storage.OrderedStore;
 
@@ -49,17 +49,17 @@ public final class StoreQuota {
      */
     private static final long UPDATE_GROWTH_BYTES_MAX = 1_024;
 
+    /** See {@link #gainBytesMin}. */
+    private static final double GAIN_SHARE = 0.01;
+
     private final long memberId;
     private final OrderedStore store;
     private final KvMachine machine;
     private final KvService kv;
-    private final NodeMaintenance maintenance;
+    private final Defragmenter defragmenter;
     private final StoreMemory memory;
     private final long quotaBytes;
     private final long heapBytes;
-
-    /** The compact revision at the time of the last defragmentation. */
-    private final AtomicLong reclaimed = new AtomicLong();
 
     /** Whether a proposal to raise or clear the alarm is in flight. */
     private final AtomicBoolean changing = new AtomicBoolean();
@@ -70,12 +70,13 @@ public final class StoreQuota {
             OrderedStore store,
             KvMachine machine,
             KvService kv,
-            NodeMaintenance maintenance) {
+            NodeMaintenance maintenance,
+            DiskFullBackoff backoff) {
         this.memberId = memberId;
         this.store = store;
         this.machine = machine;
         this.kv = kv;
-        this.maintenance = maintenance;
+        defragmenter = new Defragmenter(maintenance::reclaimCompacted, backoff);
         memory = new StoreMemory(store, machine);
         heapBytes = bounds.heapBytes();
         long fitting = memory.diskBytes(heapBytes);
@@ -115,12 +116,15 @@ public final class StoreQuota {
      * Returns the used share of the quota or the heap limit; at least 1 during an automatic alarm.
      */
     public double usage() {
-        double share =
-                Math.max(
-                        (double) store.usage().liveBytes() / quotaBytes,
-                        (double) memory.usedBytes() / heapBytes);
+        double share = usedShare();
         Alarm alarm = alarm();
         return alarm != null && alarm.automatic() ? Math.max(1, share) : share;
+    }
+
+    private double usedShare() {
+        return Math.max(
+                (double) store.usage().liveBytes() / quotaBytes,
+                (double) memory.usedBytes() / heapBytes);
     }
 
     /**
@@ -170,7 +174,7 @@ public final class StoreQuota {
         return machine.alarms().stream().anyMatch(set -> set.type() == Alarm.Type.NOSPACE);
     }
 
-    /** Raises or clears the alarm according to the current usage. Call periodically. */
+    /** Raises or clears the alarm according to the current usage. Call on the timer thread. */
     public void check() {
         if (isAbove(100, 0)) {
             raise();
@@ -178,30 +182,24 @@ public final class StoreQuota {
             clear();
         }
         if (alarm() != null) {
-            reclaim();
+            defragmenter.poll(machine.historySize().freedBytes(), gainBytesMin());
         }
     }
 
+    /** Returns whether the history is large enough for a compaction to help a full store. */
+    public boolean hasCompactableHistory() {
+        return machine.historySize().compactableBytes() >= gainBytesMin();
+    }
+
     /**
-     * Defragments the store once after each compaction. Backends normally reclaim space as writes
-     * arrive, so without this step a full store that rejects writes would never shrink.
+     * Returns the least gain for which a full store is compacted or defragmented: 1% of its limit,
+     * or down to 0.1% if less would clear the alarm. PD's timestamp record adds a little history
+     * every few seconds, so there is always something to gain.
      */
-    private void reclaim() {
-        long before = reclaimed.get();
-        long compacted = machine.compactRevision();
-        if (compacted > before && reclaimed.compareAndSet(before, compacted)) {
-            maintenance
-                    .reclaimCompacted()
-                    .whenComplete(
-                            (done, failure) -> {
-                                if (failure != null) {
-                                    LOG.warn(
-                                            "defragmentation failed and will be retried: {}",
-                                            failure);
-                                    reclaimed.set(before);
-                                }
-                            });
-        }
+    private long gainBytesMin() {
+        double excess = usedShare() - CLEAR_PERCENT / 100.0;
+        double share = excess < 0 ? GAIN_SHARE : Math.max(GAIN_SHARE / 10, excess);
+        return (long) (Math.min(share, GAIN_SHARE) * Math.min(quotaBytes, heapBytes));
     }
 
     /**

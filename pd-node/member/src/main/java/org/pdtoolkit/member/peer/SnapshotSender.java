@@ -3,8 +3,11 @@ package org.pdtoolkit.member.peer;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -16,12 +19,15 @@ import java.util.function.LongFunction;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.member.disk.Backoff;
 import org.pdtoolkit.member.peer.PeerTraffic.Count;
 import org.pdtoolkit.raft.Message;
 
 /** Sends snapshots one at a time, each on its own connection. */
 final class SnapshotSender {
     private static final Logger LOG = LogManager.getLogger(SnapshotSender.class);
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
     private final PeerHandler handler;
     private final LongFunction<Hello> greeting;
@@ -32,6 +38,10 @@ final class SnapshotSender {
     private final ExecutorService thread =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("snapshot-out", true));
     private final Set<PeerCall> calls = ConcurrentHashMap.newKeySet();
+
+    /** The peers whose last transfer failed. Accessed only on {@link #thread}. */
+    private final Map<Long, Backoff> failing = new HashMap<>();
+
     private volatile boolean closed;
 
     /**
@@ -61,7 +71,26 @@ final class SnapshotSender {
      * @param urls the peer's URLs; the first that responds is used
      */
     void send(Message message, List<URI> urls) {
-        thread.execute(() -> handler.onSnapshotSent(message.to(), deliver(message, urls)));
+        thread.execute(() -> handler.onSnapshotSent(message.to(), attempt(message, urls)));
+    }
+
+    /**
+     * Sends the snapshot, or fails at once during the pause after a failure. Raft asks again after
+     * each heartbeat response.
+     */
+    private boolean attempt(Message message, List<URI> urls) {
+        Backoff backoff =
+                failing.computeIfAbsent(
+                        message.to(), peer -> new Backoff(FIRST_PAUSE, LONGEST_PAUSE));
+        if (!backoff.isDue(System.nanoTime())) {
+            return false;
+        }
+        if (deliver(message, urls)) {
+            failing.remove(message.to());
+            return true;
+        }
+        backoff.onFailure(System.nanoTime());
+        return false;
     }
 
     private boolean deliver(Message message, List<URI> urls) {

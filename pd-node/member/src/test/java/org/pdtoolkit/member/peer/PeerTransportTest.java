@@ -384,6 +384,30 @@ class PeerTransportTest {
         }
     }
 
+    /** Raft asks for the snapshot again as soon as it learns of a failure. */
+    @Test
+    void aSnapshotThatKeepsFailingIsNotSentEachTime() throws Exception {
+        try (TestPeer one = member(1);
+                TestPeer two = member(2)) {
+            two.roomBytes = 3;
+            one.content = List.of(new byte[10])::iterator;
+            one.connect(two);
+            int requests = 50;
+            for (int i = 0; i < requests; i++) {
+                one.send(snapshot(1, 2));
+                assertEquals(new SnapshotReport(2, false), TestPeer.next(one.reports));
+            }
+            assertTrue(two.snapshotsBegun.size() < requests / 2);
+            two.roomBytes = 100;
+            Await.until(
+                    "a snapshot that fits",
+                    () -> {
+                        one.send(snapshot(1, 2));
+                        return TestPeer.next(one.reports).success();
+                    });
+        }
+    }
+
     @Test
     void aSourceThatFailsIsReported() throws Exception {
         try (TestPeer one = member(1);
