@@ -20,6 +20,14 @@ public sealed interface PlacementEvent {
         return 0;
     }
 
+    /** Returns whether this is a failure that repeats several times a second while it lasts. */
+    default boolean isRetried() {
+        return this instanceof CampaignLost
+                || this instanceof StoreRetry
+                || this instanceof WindowNotSaved
+                || this instanceof AllocatorNotReady;
+    }
+
     /** This member read the cluster id, or generated it if {@code created} is true. */
     record ClusterIdentified(long clusterId, boolean created) implements PlacementEvent {
         @Override

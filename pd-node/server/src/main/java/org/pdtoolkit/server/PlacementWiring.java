@@ -16,6 +16,7 @@ import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.peer.ForeignPeer;
+import org.pdtoolkit.member.peer.LogLimiter;
 import org.pdtoolkit.member.peer.PeerTraffic;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -64,6 +65,7 @@ final class PlacementWiring implements Wiring {
      */
     static final String NO_BUILD = "None";
 
+    private final LogLimiter retries = new LogLimiter();
     private final NodeContext node;
     private final MemberChannels channels;
     private final AllocatorClient allocators;
@@ -284,6 +286,9 @@ final class PlacementWiring implements Wiring {
         String text = event.message();
         if (event.memberId() != 0) {
             text += " name=" + node.runtime().memberName(event.memberId());
+        }
+        if (event.isRetried() && !retries.allow(text)) {
+            return;
         }
         switch (event.severity()) {
             case DEBUG -> LOG.debug("placement: {}", text);

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
@@ -33,6 +34,9 @@ public final class DrStateFile {
 
     /** The content last written to the file, or null if unknown. */
     private volatile Bytes written;
+
+    /** Whether the last write failed. Only the first failure in a row is a warning. */
+    private volatile boolean failing;
 
     /**
      * @param dataDir this member's data directory
@@ -89,8 +93,14 @@ public final class DrStateFile {
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
             written = status;
+            failing = false;
         } catch (IOException e) {
-            LOG.warn("failed to write {}: {}", file, e.toString());
+            LOG.log(
+                    failing ? Level.DEBUG : Level.WARN,
+                    "failed to write {}: {}",
+                    file,
+                    e.toString());
+            failing = true;
         }
     }
 }

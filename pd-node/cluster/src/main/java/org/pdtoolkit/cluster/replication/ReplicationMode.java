@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -51,12 +52,21 @@ public final class ReplicationMode {
      */
     private static final long IDLE_MILLIS = 60_000;
 
+    /** Limits the pause after failed state changes to 32 ticks. */
+    private static final int PAUSE_DOUBLINGS_MAX = 5;
+
     private final PdScheduling cluster;
     private final PdIds ids;
     private final LongSupplier wallMillis;
     private final Map<Long, StoreDRAutoSyncStatus> stores = new ConcurrentHashMap<>();
 
     private final LongAdder ticks = new LongAdder();
+
+    /** The number of state changes that have failed in a row, as they do in a full store. */
+    private final AtomicInteger failures = new AtomicInteger();
+
+    /** The number of ticks to skip before a failed state change is retried. */
+    private final AtomicInteger skippedTicks = new AtomicInteger();
 
     /**
      * Completes when the DR state change in progress has finished; already complete if there is
@@ -189,6 +199,9 @@ public final class ReplicationMode {
         if (!entering.isDone() || !ReplicationSettings.of(cluster.records()).drAutoSync()) {
             return;
         }
+        if (skippedTicks.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+            return;
+        }
         ticks.increment();
         var unused =
                 cluster.query(this::next)
@@ -267,11 +280,13 @@ public final class ReplicationMode {
                         .handle(
                                 (done, failure) -> {
                                     if (failure == null) {
+                                        failures.set(0);
                                         LOG.info(
                                                 "dr-auto-sync changed its replication"
                                                         + " state: state={}",
                                                 move.to().text());
                                     } else {
+                                        delayRetry();
                                         LOG.warn(
                                                 "dr-auto-sync failed to change its"
                                                         + " replication state: state={}: {}",
@@ -280,6 +295,10 @@ public final class ReplicationMode {
                                     }
                                     return null;
                                 });
+    }
+
+    private void delayRetry() {
+        skippedTicks.set((1 << Math.min(failures.getAndIncrement(), PAUSE_DOUBLINGS_MAX)) - 1);
     }
 
     private Change<Void> entered(DrAutoSync.Transition move, long id) {

@@ -2,6 +2,7 @@ package org.pdtoolkit.cluster.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -9,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +22,8 @@ import org.pdtoolkit.cluster.history.MemoryHistory;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Epoch;
@@ -44,8 +49,8 @@ class ReplicationModeTest {
     private final ReplicationRecords records = new ReplicationRecords();
     private final ScriptedScheduling cluster = new ScriptedScheduling(records);
     private long now = 1_700_000_000_000L;
-    private final ReplicationMode mode =
-            new ReplicationMode(cluster, new ScriptedPlacement(), records, () -> now);
+    private final ScriptedPlacement ids = new ScriptedPlacement();
+    private final ReplicationMode mode = new ReplicationMode(cluster, ids, records, () -> now);
 
     @BeforeEach
     void stores() {
@@ -198,5 +203,16 @@ class ReplicationModeTest {
         file.tick();
         assertEquals(
                 "{\"state\":\"async\",\"state_id\":5}", Files.readString(dir.resolve("DR_STATE")));
+    }
+
+    @Test
+    void aStateChangeThatKeepsFailingIsRetriedLessOften() {
+        ids.failure = Optional.of(new PlacementException(PlacementError.STORE, "no space"));
+        cluster.with(KeyPath.CONFIG, Bytes.utf8(SETTINGS));
+        IntStream.range(0, 320).forEach(tick -> mode.tick());
+        assertTrue(mode.ticks() < 16, mode.ticks() + " attempts");
+        ids.failure = Optional.empty();
+        IntStream.range(0, 32).forEach(tick -> mode.tick());
+        assertNotNull(cluster.records().get(KeyPath.DR_STATE));
     }
 }

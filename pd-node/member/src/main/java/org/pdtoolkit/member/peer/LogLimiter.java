@@ -5,13 +5,13 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 
 /** Rate-limits log messages to one of each kind per interval. */
-final class LogLimiter {
+public final class LogLimiter {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int KINDS_MAX = 1024;
 
     private final ConcurrentMap<String, Long> last = new ConcurrentHashMap<>();
 
-    boolean allow(String kind) {
+    public boolean allow(String kind) {
         long now = System.nanoTime();
         if (last.size() > KINDS_MAX) {
             last.clear();

@@ -58,6 +58,11 @@ public final class LeaderElection {
     private static final long NEVER = Long.MAX_VALUE;
     private static final long RETRY_NANOS = 200 * NANOS_PER_MILLI;
 
+    /** The number of failed initializations in a row after which the pause begins to double. */
+    private static final int PROMPT_PROMOTIONS = 6;
+
+    private static final int PAUSE_DOUBLINGS_MAX = 6;
+
     private final OwnerThreadKv kv;
     private final Consensus consensus;
     private final TimeSource time;
@@ -89,6 +94,12 @@ public final class LeaderElection {
 
     /** Whether the current retry delay ends early if this member becomes Raft leader. */
     private boolean pauseAsFollower;
+
+    /** The number of initializations that have failed since this member last served. */
+    private int failedPromotions;
+
+    /** The Raft term whose end also ends the current retry delay; 0 for a short delay. */
+    private long longPauseTerm;
 
     /** This member's period as PD leader; non-null only while ENTERING or LEADING. */
     private LeaderTerm term;
@@ -296,10 +307,22 @@ public final class LeaderElection {
         knownLeaderId = 0;
         pauseUntilNanos = time.monotonicNanos() + RETRY_NANOS;
         pauseAsFollower = !consensus.leading();
+        longPauseTerm = 0;
+    }
+
+    /** Slows campaigns that keep failing, as on an invalid record. Each one writes to the log. */
+    private void extendPause() {
+        int doublings = Math.min(failedPromotions - PROMPT_PROMOTIONS, PAUSE_DOUBLINGS_MAX);
+        if (state == State.PAUSING && doublings > 0) {
+            pauseUntilNanos = time.monotonicNanos() + (RETRY_NANOS << doublings);
+            longPauseTerm = consensus.term();
+        }
     }
 
     private void pauseTick(long now) {
-        if (now >= pauseUntilNanos || (pauseAsFollower && consensus.leading())) {
+        if (now >= pauseUntilNanos
+                || (pauseAsFollower && consensus.leading())
+                || (longPauseTerm != 0 && longPauseTerm != consensus.term())) {
             findLeader();
         }
     }
@@ -447,6 +470,8 @@ public final class LeaderElection {
         if (failure != null) {
             events.accept(new PlacementEvent.PromotionFailed(duty.name(), failure));
             resign(mine, StepDownReason.PROMOTION_FAILED);
+            failedPromotions++;
+            extendPause();
             return;
         }
         unready--;
@@ -457,6 +482,7 @@ public final class LeaderElection {
 
     private void promote(LeaderTerm mine) {
         state = State.LEADING;
+        failedPromotions = 0;
         promotion.open(mine);
         knownLeaderId = consensus.memberId();
         long tookMillis = (time.monotonicNanos() - campaignStartNanos) / NANOS_PER_MILLI;

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
@@ -302,6 +304,26 @@ class ElectionTest {
                         .count());
         cluster.store.apply(Op.Delete.of(cluster.keys().timestamp()));
         cluster.await(() -> cluster.servingNode().isPresent());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void campaignsThatKeepFailingSlowDownAndStillRecover(int members) {
+        SimCluster cluster = new SimCluster(1, members);
+        cluster.raft.automatic = false;
+        cluster.run(SECOND);
+        cluster.raft.elect(cluster.node(1));
+        cluster.await(() -> cluster.node(1).driver().clusterId() != 0);
+        cluster.store.apply(Op.Put.of(cluster.keys().timestamp(), Bytes.utf8("not eight bytes")));
+        cluster.run(120 * SECOND);
+        long failures =
+                cluster.node(1).events.stream()
+                        .filter(PlacementEvent.PromotionFailed.class::isInstance)
+                        .count();
+        assertTrue(failures > 6 && failures < 25, failures + " failed campaigns");
+        cluster.store.apply(Op.Delete.of(cluster.keys().timestamp()));
+        cluster.run(15 * SECOND);
+        assertTrue(cluster.servingNode().isPresent());
     }
 
     @Test
