@@ -179,15 +179,7 @@ public final class NodeRuntime implements AutoCloseable {
         maintenance = new NodeMaintenance(ordered, machine, state, apply);
         corruption.connect(kv);
         publication = new MemberPublisher(context, options, decision, membership, state, kv);
-        quota =
-                new StoreQuota(
-                        self.memberId(),
-                        numbers.store(),
-                        ordered,
-                        machine,
-                        kv,
-                        maintenance,
-                        diskFullBackoff());
+        quota = storeQuota(ordered);
         kv.setQuota(quota);
         compaction = new HistoryCompaction(numbers.compaction(), context.now(), machine, kv, quota);
         view = new GroupView(identity.memberId(), state, membership, consensus);
@@ -605,6 +597,17 @@ public final class NodeRuntime implements AutoCloseable {
     private void compactHistory() {
         compaction.poll(context.now(), state.leading());
         apply.offer(apply::continueCompaction);
+    }
+
+    private StoreQuota storeQuota(OrderedStore ordered) {
+        return new StoreQuota(
+                identity.memberId(),
+                options.runtime().store(),
+                ordered,
+                machine,
+                kv,
+                maintenance,
+                diskFullBackoff());
     }
 
     private DiskFullBackoff diskFullBackoff() {
