@@ -33,7 +33,7 @@ final class PeerCodec {
                 case Peer.STORE_ID_FIELD_NUMBER << 3 | NUMBER -> storeId = in.readUInt64();
                 case Peer.ROLE_FIELD_NUMBER << 3 | NUMBER -> role = in.readEnum();
                 case Peer.IS_WITNESS_FIELD_NUMBER << 3 | NUMBER -> witness = in.readBool();
-                default -> in.skipField(tag);
+                default -> RegionCodec.skipField(tag, in);
             }
         }
     }

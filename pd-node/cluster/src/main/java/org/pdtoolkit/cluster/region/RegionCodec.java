@@ -134,8 +134,15 @@ public final class RegionCodec {
         CodedOutputStream.newInstance(encodedTag).writeUInt32NoTag(tag);
         copied.writeBytes(encodedTag);
         int from = in.getTotalBytesRead();
-        in.skipField(tag);
+        skipField(tag, in);
         copied.write(message, from, in.getTotalBytesRead() - from);
+    }
+
+    /** Skips an unknown field, and rejects the end of a group that never began. */
+    static void skipField(int tag, CodedInputStream in) throws IOException {
+        if (!in.skipField(tag)) {
+            throw new InvalidProtocolBufferException("an end-group tag without a start-group tag");
+        }
     }
 
     /** Throws if a peer list of the given size is already at the limit. */
@@ -151,7 +158,7 @@ public final class RegionCodec {
             switch (tag) {
                 case RegionEpoch.VERSION_FIELD_NUMBER << 3 | NUMBER -> version = in.readUInt64();
                 case RegionEpoch.CONF_VER_FIELD_NUMBER << 3 | NUMBER -> confVer = in.readUInt64();
-                default -> in.skipField(tag);
+                default -> skipField(tag, in);
             }
         }
     }

@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionDetails;
@@ -60,8 +62,10 @@ public final class RegionHeartbeatDecoder {
     private long kvSize;
     private long columnarSize;
     private long cpuUsage;
-    private long reads;
-    private long writes;
+
+    /** The counters of {@link QueryStats} by field number. */
+    private final long[] queries = new long[QueryStats.ROLLBACK_FIELD_NUMBER + 1];
+
     private long intervalStart;
     private long intervalEnd;
 
@@ -84,7 +88,7 @@ public final class RegionHeartbeatDecoder {
                 } else if ((tag & 7) == BYTES) {
                     readDelimited(tag, in);
                 } else {
-                    in.skipField(tag);
+                    RegionCodec.skipField(tag, in);
                 }
             }
             region.finish();
@@ -106,7 +110,8 @@ public final class RegionHeartbeatDecoder {
         buckets = null;
         bytesWritten = keysWritten = bytesRead = keysRead = 0;
         size = keys = kvSize = columnarSize = 0;
-        cpuUsage = reads = writes = 0;
+        cpuUsage = 0;
+        Arrays.fill(queries, 0);
         intervalStart = intervalEnd = 0;
     }
 
@@ -147,12 +152,26 @@ public final class RegionHeartbeatDecoder {
                 pendingPeers.add(Peer.parseFrom(in));
             }
             case RegionHeartbeatRequest.REPLICATION_STATUS_FIELD_NUMBER ->
-                    replicationStatus = RegionReplicationStatus.parseFrom(in);
+                    replicationStatus =
+                            replicationStatus == null
+                                    ? RegionReplicationStatus.parseFrom(in)
+                                    : merge(replicationStatus.toBuilder(), in).build();
             case RegionHeartbeatRequest.BUCKET_META_FIELD_NUMBER ->
-                    buckets = BucketMeta.parseFrom(in);
+                    buckets =
+                            buckets == null
+                                    ? BucketMeta.parseFrom(in)
+                                    : merge(buckets.toBuilder(), in).build();
             default -> in.skipRawBytes(in.getBytesUntilLimit());
         }
         in.popLimit(outer);
+    }
+
+    /** Adds a further occurrence of a nested message, as protobuf requires. */
+    private static <B extends Message.Builder> B merge(B earlier, CodedInputStream in)
+            throws IOException {
+        earlier.mergeFrom(in);
+        in.checkLastTagWas(0);
+        return earlier;
     }
 
     private void readHeader(CodedInputStream in) throws IOException {
@@ -162,7 +181,7 @@ public final class RegionHeartbeatDecoder {
             } else if (tag == (RequestHeader.CALLER_COMPONENT_FIELD_NUMBER << 3 | BYTES)) {
                 carried = MIGRATION.equals(in.readBytes());
             } else {
-                in.skipField(tag);
+                RegionCodec.skipField(tag, in);
             }
         }
     }
@@ -174,7 +193,7 @@ public final class RegionHeartbeatDecoder {
                         intervalStart = in.readUInt64();
                 case TimeInterval.END_TIMESTAMP_FIELD_NUMBER << 3 | NUMBER ->
                         intervalEnd = in.readUInt64();
-                default -> in.skipField(tag);
+                default -> RegionCodec.skipField(tag, in);
             }
         }
     }
@@ -182,26 +201,12 @@ public final class RegionHeartbeatDecoder {
     private void readQueries(CodedInputStream in) throws IOException {
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             if ((tag & 7) != NUMBER) {
-                in.skipField(tag);
+                RegionCodec.skipField(tag, in);
                 continue;
             }
             long count = in.readUInt64();
-            switch (tag >>> 3) {
-                case QueryStats.GET_FIELD_NUMBER,
-                        QueryStats.SCAN_FIELD_NUMBER,
-                        QueryStats.COPROCESSOR_FIELD_NUMBER ->
-                        reads += count;
-                case QueryStats.PUT_FIELD_NUMBER,
-                        QueryStats.DELETE_FIELD_NUMBER,
-                        QueryStats.DELETERANGE_FIELD_NUMBER,
-                        QueryStats.ACQUIREPESSIMISTICLOCK_FIELD_NUMBER,
-                        QueryStats.COMMIT_FIELD_NUMBER,
-                        QueryStats.PREWRITE_FIELD_NUMBER,
-                        QueryStats.ROLLBACK_FIELD_NUMBER ->
-                        writes += count;
-                default -> {
-                    // GC queries do not count as client load.
-                }
+            if (tag >>> 3 < queries.length) {
+                queries[tag >>> 3] = count;
             }
         }
     }
@@ -286,6 +291,19 @@ public final class RegionHeartbeatDecoder {
     }
 
     private RegionFlow flow() {
+        // GC queries do not count as client load.
+        long reads =
+                queries[QueryStats.GET_FIELD_NUMBER]
+                        + queries[QueryStats.SCAN_FIELD_NUMBER]
+                        + queries[QueryStats.COPROCESSOR_FIELD_NUMBER];
+        long writes =
+                queries[QueryStats.PUT_FIELD_NUMBER]
+                        + queries[QueryStats.DELETE_FIELD_NUMBER]
+                        + queries[QueryStats.DELETERANGE_FIELD_NUMBER]
+                        + queries[QueryStats.ACQUIREPESSIMISTICLOCK_FIELD_NUMBER]
+                        + queries[QueryStats.COMMIT_FIELD_NUMBER]
+                        + queries[QueryStats.PREWRITE_FIELD_NUMBER]
+                        + queries[QueryStats.ROLLBACK_FIELD_NUMBER];
         boolean written = possible(bytesWritten, keysWritten);
         boolean read = possible(bytesRead, keysRead);
         return new RegionFlow(

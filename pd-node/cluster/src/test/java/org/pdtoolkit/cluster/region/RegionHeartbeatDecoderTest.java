@@ -10,11 +10,15 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionDetails;
 import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.PeerRole;
@@ -65,7 +69,7 @@ class RegionHeartbeatDecoderTest {
                 .build();
     }
 
-    private RegionHeartbeatRequest any() {
+    RegionHeartbeatRequest any() {
         RegionHeartbeatRequest.Builder any =
                 RegionHeartbeatRequest.newBuilder()
                         .setHeader(RequestHeader.newBuilder().setClusterId(number()).setSenderId(9))
@@ -129,7 +133,7 @@ class RegionHeartbeatDecoderTest {
                 RegionMessages.region(message.getRegion()).toBuilder()
                         .leader(RegionMessages.peer(message.getLeader()))
                         .term(message.getTerm())
-                        .reported(true)
+                        .reported(!message.getHeader().getCallerComponent().equals("pdctl-migrate"))
                         .flow(
                                 new RegionFlow(
                                         RegionFlow.mib(message.getApproximateSize()),
@@ -158,7 +162,7 @@ class RegionHeartbeatDecoderTest {
         return region.build();
     }
 
-    private static String text(Region region) {
+    static String text(Region region) {
         return Arrays.asList(
                         RegionMessages.region(region),
                         region.leader(),
@@ -169,6 +173,26 @@ class RegionHeartbeatDecoderTest {
                 + " "
                 + region.flow()
                 + region.reported();
+    }
+
+    /** Checks the last heartbeat that the decoder has read. */
+    static void assertDecoded(RegionHeartbeatRequest message, RegionHeartbeatDecoder decoder) {
+        assertEquals(message.getHeader().getClusterId(), decoder.clusterId());
+        assertEquals(message.getLeader().getStoreId(), decoder.storeId());
+        assertEquals(
+                message.hasReplicationStatus() ? message.getReplicationStatus() : null,
+                decoder.replicationStatus());
+        Region region = decoder.region(null);
+        assertEquals(text(expected(message)), text(region));
+        assertEquals(
+                new RegionDetails(
+                        message.getBucketMeta().getVersion(),
+                        RegionMessages.keys(message.getBucketMeta().getKeysList()),
+                        message.hasReplicationStatus()
+                                ? message.getReplicationStatus().getState().name()
+                                : "",
+                        message.getReplicationStatus().getStateId()),
+                region.details());
     }
 
     @Test
@@ -246,5 +270,35 @@ class RegionHeartbeatDecoderTest {
             report.read(heartbeat.build().toByteArray());
             assertEquals(!component.equals("pdctl-migrate"), report.region(null).reported());
         }
+    }
+
+    /** A repeated field overwrites a number, extends a list, and is merged into a message. */
+    @Test
+    void concatenatedHeartbeatsAreMerged() throws InvalidProtocolBufferException {
+        for (int i = 0; i < 200; i++) {
+            RegionHeartbeatRequest.Builder first = any().toBuilder();
+            first.getBucketMetaBuilder().setVersion(3).addKeys(key());
+            first.getReplicationStatusBuilder().setStateValue(1);
+            RegionHeartbeatRequest.Builder second = any().toBuilder();
+            second.getBucketMetaBuilder().addKeys(key());
+            byte[] both =
+                    first.build()
+                            .toByteString()
+                            .concat(second.build().toByteString())
+                            .toByteArray();
+            report.read(both);
+            assertDecoded(RegionHeartbeatRequest.parseFrom(both), report);
+        }
+    }
+
+    /** At the top level, and in the header, region, epoch, leader, interval and query counters. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0c", "0a010c", "12010c", "120322010c", "1a010c", "62010c", "8201010c"})
+    void theEndOfAGroupThatNeverBeganIsRefused(String hex) {
+        byte[] heartbeat = HexFormat.of().parseHex(hex);
+        assertThrows(
+                InvalidProtocolBufferException.class,
+                () -> RegionHeartbeatRequest.parseFrom(heartbeat));
+        assertThrows(InvalidProtocolBufferException.class, () -> report.read(heartbeat));
     }
 }
