@@ -1,6 +1,7 @@
 package org.pdtoolkit.storage.h2;
 
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
@@ -53,6 +55,9 @@ final class BlockFile implements AutoCloseable {
     private static final long MAGIC = 0x5044424c4f434b53L;
     private static final int VERSION = 1;
     private static final int RUN_BLOCKS_MAX = 64;
+
+    /** Keeps every file offset within a {@code long}. */
+    private static final long BLOCKS_MAX = Long.MAX_VALUE / SLOT;
 
     /**
      * Limits the memory of the blocks that await a checkpoint, as a multiple of the journal size.
@@ -213,11 +218,18 @@ final class BlockFile implements AutoCloseable {
         long marked = 0;
         for (int i = 0; i < found.batches().size(); i++) {
             ByteBuffer batch = found.batches().get(i);
-            length = batch.getLong();
+            try {
+                decode(batch);
+            } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+                throw Fuse.corrupt(
+                        journal.path(),
+                        0,
+                        "an invalid size or number in batch " + (found.round() + i),
+                        "a list of blocks");
+            }
             if (i == 0) {
                 marked = length;
             }
-            decode(batch);
             journaled.keySet().removeIf(block -> block >= length);
         }
         // Detect truncation. The file must be at least as long as the last checkpoint recorded,
@@ -230,8 +242,9 @@ final class BlockFile implements AutoCloseable {
     }
 
     private void decode(ByteBuffer batch) {
+        length = Objects.checkIndex(batch.getLong(), BLOCKS_MAX);
         for (int i = batch.getInt(); i > 0; i--) {
-            long number = batch.getLong();
+            long number = Objects.checkIndex(batch.getLong(), BLOCKS_MAX);
             int head = batch.getShort();
             int tail = batch.getShort();
             byte[] block = new byte[BLOCK];

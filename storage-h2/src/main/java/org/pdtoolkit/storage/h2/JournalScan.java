@@ -150,8 +150,10 @@ final class JournalScan {
 
     private boolean isComplete(int at, int count, long number) {
         int broken = -1;
-        boolean old = false;
-        for (int i = 0; i < count; i++) {
+        // The count comes from the file, and every sector beyond the file's end is unwritten.
+        int present = Math.min(count, sectors - at);
+        boolean old = present < count;
+        for (int i = 0; i < present; i++) {
             int sector = at + i;
             if (isOld(sector)) {
                 old = true;
@@ -162,7 +164,7 @@ final class JournalScan {
                 broken = sector;
             }
         }
-        int later = firstOfRound(at + count);
+        int later = firstOfRound(at + present);
         if (broken < 0 && !old) {
             return true;
         }

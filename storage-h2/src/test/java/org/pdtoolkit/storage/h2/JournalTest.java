@@ -209,4 +209,16 @@ class JournalTest {
         journal.append(batch("c", 7));
         assertEquals("mark a b c", outcome());
     }
+
+    @Test
+    void aBatchThatClaimsToBeLongerThanAnyFileIsTorn() throws IOException {
+        writeRound(open());
+        byte[] first = sector(5);
+        ByteBuffer.wrap(first).putInt(8, Integer.MAX_VALUE);
+        ByteBuffer.wrap(first).putInt(0, Journal.crc(SALT, 5, first, 0));
+        setSector(5, first);
+        JournalScan.Result found = scan();
+        assertTrue(found.torn());
+        assertEquals(2, found.batches().size());
+    }
 }
