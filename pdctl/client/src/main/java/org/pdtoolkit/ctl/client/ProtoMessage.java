@@ -36,6 +36,9 @@ public final class ProtoMessage {
         try {
             while (at[0] < bytes.length) {
                 int tag = (int) varint(bytes, at);
+                if (tag >>> TYPE_BITS == 0) {
+                    throw new IndexOutOfBoundsException("field number 0");
+                }
                 Object value =
                         switch (tag & (1 << TYPE_BITS) - 1) {
                             case VARINT -> varint(bytes, at);
