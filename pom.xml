@@ -51,6 +51,7 @@
     <jackson.version>2.23.1</jackson.version>
     <jackson-jq.version>1.6.2</jackson-jq.version>
     <jacoco.version>0.8.16</jacoco.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jjwt.version>0.13.0</jjwt.version>
     <jline.version>4.7.1</jline.version>
@@ -79,6 +80,8 @@
     <test.part>.</test.part>
     <!-- Number of JVMs that run the test classes of a module concurrently. -->
     <test.forks>1</test.forks>
+    <!-- How long the part "fuzz" runs each target. -->
+    <fuzz.duration>2m</fuzz.duration>
     <!-- The profile "coverage" sets this. -->
     <coverage.agent/>
     <!-- Only Linux supports transparent huge pages. A small metaspace would trigger full collections. -->
@@ -246,6 +249,11 @@
         <version>${byte-buddy.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer-junit</artifactId>
+        <version>${jazzer.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
@@ -342,6 +350,29 @@
                 <excludes>
                   <exclude>${test.simulations}</exclude>
                 </excludes>
+              </configuration>
+            </execution>
+            <!-- Jazzer fuzzes only one target in a JVM. The small heap turns a large allocation into a finding. -->
+            <execution>
+              <id>fuzz</id>
+              <configuration>
+                <includes combine.self="override">
+                  <include>**/*Fuzzer.java</include>
+                </includes>
+                <reuseForks>false</reuseForks>
+                <forkCount>1</forkCount>
+                <argLine>${test.jvm.memory} -Xmx256m -Dpd.verify=true</argLine>
+                <workingDirectory>${project.build.directory}/fuzz</workingDirectory>
+                <environmentVariables>
+                  <JAZZER_FUZZ>1</JAZZER_FUZZ>
+                </environmentVariables>
+                <systemPropertyVariables>
+                  <jazzer.max_duration>${fuzz.duration}</jazzer.max_duration>
+                  <jazzer.instrument>org.pdtoolkit.**</jazzer.instrument>
+                  <!-- Jazzer applies the limit to each input. JUnit would apply it to the whole run. -->
+                  <junit.jupiter.execution.timeout.mode>disabled</junit.jupiter.execution.timeout.mode>
+                  <junit.jupiter.execution.timeout.default>1m</junit.jupiter.execution.timeout.default>
+                </systemPropertyVariables>
               </configuration>
             </execution>
           </executions>

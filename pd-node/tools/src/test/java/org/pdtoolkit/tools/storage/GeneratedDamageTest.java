@@ -1,6 +1,7 @@
 package org.pdtoolkit.tools.storage;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.pdtoolkit.tools.storage.Tool.block;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.apache.commons.io.file.PathUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -205,16 +205,5 @@ class GeneratedDamageTest {
         out.writeBytes(
                 block((byte) ContentFormat.END, ContentFormat.sha256().digest(out.toByteArray())));
         return out.toByteArray();
-    }
-
-    private static byte[] block(byte type, byte[] payload) {
-        ByteBuffer block =
-                ByteBuffer.allocate(1 + 2 * Integer.BYTES + payload.length)
-                        .put(type)
-                        .putInt(payload.length)
-                        .put(payload);
-        CRC32C crc = new CRC32C();
-        crc.update(block.array(), 0, block.position());
-        return block.putInt((int) crc.getValue()).array();
     }
 }

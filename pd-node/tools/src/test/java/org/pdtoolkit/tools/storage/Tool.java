@@ -6,6 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.storage.Storage;
@@ -103,5 +105,17 @@ public final class Tool {
     /** Returns all pairs of source and target backends. */
     static Stream<Map.Entry<String, String>> conversions() {
         return backends().flatMap(from -> backends().map(to -> Map.entry(from, to)));
+    }
+
+    /** Returns a block of an export or a snapshot, with its checksum. */
+    public static byte[] block(byte type, byte[] payload) {
+        ByteBuffer block =
+                ByteBuffer.allocate(1 + 2 * Integer.BYTES + payload.length)
+                        .put(type)
+                        .putInt(payload.length)
+                        .put(payload);
+        CRC32C crc = new CRC32C();
+        crc.update(block.array(), 0, block.position());
+        return block.putInt((int) crc.getValue()).array();
     }
 }

@@ -333,7 +333,7 @@ public final class GrpcCall {
     }
 
     /** Reads frames until the server ends the stream. */
-    private GrpcResponse readResponse(
+    GrpcResponse readResponse(
             Socket socket, long firstDeadline, GrpcUpload body, Consumer<ProtoMessage> reader)
             throws IOException {
         long deadline = firstDeadline;

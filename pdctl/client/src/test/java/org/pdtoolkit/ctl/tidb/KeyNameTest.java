@@ -173,6 +173,19 @@ class KeyNameTest {
         return random.nextInt(20) == 0 ? key.concat(Bytes.ofLong(7)) : key;
     }
 
+    TableInfo anyTable() {
+        return table(List.of(column(any(SAMPLES), 0), column(any(SAMPLES), 0)));
+    }
+
+    /** Returns an encoded value for a column of {@link #anyTable}. */
+    static Bytes sampleValue(KeyColumn column) {
+        return hex(
+                SAMPLES.stream()
+                        .filter(one -> column(one, 0).equals(column))
+                        .findFirst()
+                        .orElse(SAMPLES.get(0))[6]);
+    }
+
     private TableInfo table(List<KeyColumn> columns) {
         String index = any(NAMES);
         boolean rowId = index.equals("PRIMARY");

@@ -28,7 +28,7 @@ class TsoMessagesTest {
         return random.nextLong() >>> random.nextInt(Long.SIZE);
     }
 
-    private TsoRequest request() {
+    TsoRequest request() {
         RequestHeader.Builder header = RequestHeader.newBuilder().setClusterId(number());
         if (random.nextBoolean()) {
             header.setSenderId(number()).setCallerId("tidb").setCallerComponent("é");
