@@ -98,7 +98,7 @@ class QuotaTest {
             for (int i = 0; i < nodes.size(); i++) {
                 GuardedNode node = nodes.get(i);
                 long kept = filled.get(i) + 1;
-                Await.until("four timestamp saves", () -> revision(node) >= kept + 3);
+                Await.until("timestamp saves", () -> revision(node) >= kept + 7);
                 node.require(RANGE, "key: 'a' revision: " + kept);
                 assertFalse(node.call(PUT, "key: 'a'").ok());
                 node.require("etcdserverpb.KV/DeleteRange", "key: 'k1' range_end: 'k4'");

@@ -2,6 +2,7 @@ package org.pdtoolkit.cluster.store;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -136,9 +137,28 @@ public final class SchedulingPersister {
                     Change.Writes writes = new Change.Writes();
                     LabelRecords.removeExpired(state.cluster(), writes);
                     MaintenanceRecords.removeObsolete(state.cluster(), cluster.records(), writes);
-                    SchedulerRecords.writes(state.schedulers().takeChanges(), writes);
+                    putChangedSchedulers(state, writes);
                     return AffinityRecords.write(state.cluster().affinity().unstored(), writes)
                             .returning(null);
                 });
+    }
+
+    /**
+     * Writes the scheduler configurations whose encoding differs from the stored record. Parsing
+     * changes the types of numbers, so a scheduler may report an unchanged configuration.
+     */
+    private void putChangedSchedulers(Scheduling state, Change.Writes writes) {
+        Change.Writes all =
+                SchedulerRecords.writes(state.schedulers().takeChanges(), new Change.Writes());
+        all.returning(null)
+                .writes()
+                .forEach(
+                        (path, value) -> {
+                            if (!value.equals(Optional.ofNullable(cluster.records().get(path)))) {
+                                value.ifPresentOrElse(
+                                        bytes -> writes.put(path, bytes),
+                                        () -> writes.delete(path));
+                            }
+                        });
     }
 }

@@ -2,6 +2,7 @@ package org.pdtoolkit.cluster.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
 import java.util.List;
@@ -11,11 +12,13 @@ import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.operator.SchedulerRecords;
 import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
@@ -137,5 +140,15 @@ class EvictionFailoverTest {
         assertEquals(
                 List.of(new Scheduler.Eviction(2, "slow disk")),
                 leader.scheduling.schedulers().get(SLOW_STORE).evictions());
+    }
+
+    @Test
+    void anIdleLeaderDoesNotRewriteTheConfigurationsOfItsSchedulers() {
+        leader.with(KeyPath.CONFIG, Bytes.utf8("{}"));
+        assertTrue(leader.scheduling.schedulers().names().contains("balance-hot-region-scheduler"));
+        run(id -> HEALTHY);
+        int written = leader.written;
+        run(id -> HEALTHY);
+        assertEquals(written, leader.written);
     }
 }

@@ -61,6 +61,9 @@ public final class LeaderElection {
     /** The number of failed initializations in a row after which the pause begins to double. */
     private static final int PROMPT_PROMOTIONS = 6;
 
+    /** The number of failed campaigns after a Raft election that are repeated without a pause. */
+    private static final int PROMPT_RESTARTS = 3;
+
     private static final int PAUSE_DOUBLINGS_MAX = 6;
 
     private final OwnerThreadKv kv;
@@ -89,6 +92,9 @@ public final class LeaderElection {
 
     /** The last Raft term in which this member campaigned for PD leader as a Raft candidate. */
     private long candidacy;
+
+    /** The number of campaigns that have failed in the Raft term {@link #candidacy}. */
+    private int candidacyFailures;
 
     private long pauseUntilNanos;
 
@@ -202,6 +208,7 @@ public final class LeaderElection {
             return false;
         }
         candidacy = standing;
+        candidacyFailures = 0;
         loseLeader();
         campaign(standing);
         return true;
@@ -423,7 +430,7 @@ public final class LeaderElection {
     }
 
     private void campaignLost(String reason) {
-        if (attemptRaftTerm == candidacy) {
+        if (attemptRaftTerm == candidacy && ++candidacyFailures <= PROMPT_RESTARTS) {
             // Start over: this member lost the Raft election, or campaigned on stale data.
             findLeader();
         } else {

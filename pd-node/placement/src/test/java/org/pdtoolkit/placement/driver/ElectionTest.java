@@ -327,6 +327,25 @@ class ElectionTest {
     }
 
     @Test
+    void aNewRaftLeaderWhoseWritesAreRefusedPausesBetweenCampaigns() {
+        SimCluster cluster = SimCluster.serving();
+        cluster.run(SECOND);
+        cluster.node(2).refuseWrites = true;
+        cluster.raft.automatic = false;
+        cluster.node(1).crash();
+        cluster.run(2 * SECOND);
+        cluster.raft.candidacyNanos = 200 * MILLI;
+        cluster.raft.elect(cluster.node(2));
+        cluster.run(3 * SECOND);
+        // Each of these events is followed by a pause.
+        assertTrue(
+                cluster.node(2).events.stream()
+                        .anyMatch(PlacementEvent.CampaignLost.class::isInstance));
+        cluster.node(2).refuseWrites = false;
+        cluster.await(() -> cluster.node(2).serving());
+    }
+
+    @Test
     void aStoppedDriverGivesItsKeyBack() {
         SimCluster cluster = SimCluster.serving();
         cluster.run(SECOND);

@@ -40,6 +40,9 @@ public final class SimRaft {
     /** Whether elections happen automatically. */
     public boolean automatic = true;
 
+    /** How long an elected member remains a candidate. */
+    public long candidacyNanos = 1000;
+
     private long term;
     private SimNode leader;
     private boolean established;
@@ -154,7 +157,8 @@ public final class SimRaft {
             long news = each == node ? 0 : world.between(0, 20 * World.MILLI);
             world.at(news, () -> tell(each, newTerm, node));
         }
-        long firstEntry = node.chaos > 0 ? world.between(World.MILLI, 30 * World.MILLI) : 1000;
+        long firstEntry =
+                node.chaos > 0 ? world.between(World.MILLI, 30 * World.MILLI) : candidacyNanos;
         world.at(
                 firstEntry,
                 () -> {
