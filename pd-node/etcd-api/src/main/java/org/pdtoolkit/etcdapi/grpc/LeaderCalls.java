@@ -3,7 +3,6 @@ package org.pdtoolkit.etcdapi.grpc;
 import io.grpc.Channel;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -93,8 +92,7 @@ final class LeaderCalls {
             }
             for (Member member : consensus.members()) {
                 if (member.id() == leader && !member.clientUrls().isEmpty()) {
-                    List<String> urls = member.clientUrls();
-                    return there.apply(channels.to(urls.get(0)));
+                    return there.apply(channels.to(member.clientUrls()));
                 }
             }
             return null;

@@ -1,8 +1,10 @@
 package org.pdtoolkit.net.grpc;
 
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.net.port.ForwardedCall;
 import org.pdtoolkit.net.port.Outbound;
+import org.pdtoolkit.net.tls.ClientUrls;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
@@ -44,7 +47,19 @@ public final class MemberChannels implements AutoCloseable {
     }
 
     /**
-     * Returns the channel for a member's advertised client URL.
+     * Returns a channel to the member with these client URLs; see {@link ClientUrls#forChannel}.
+     *
+     * @param advertised at least one URL
+     * @throws IllegalArgumentException if a chosen URL has no host or port
+     */
+    public Channel to(List<String> advertised) {
+        List<ManagedChannel> candidates =
+                ClientUrls.forChannel(advertised, tls).stream().map(this::to).toList();
+        return candidates.size() == 1 ? candidates.get(0) : new FirstReadyChannel(candidates);
+    }
+
+    /**
+     * Returns the channel for exactly this URL.
      *
      * @throws IllegalArgumentException if the URL has no host or port
      */

@@ -9,7 +9,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.auth.Credentials;
 import org.pdtoolkit.net.grpc.MemberChannels;
@@ -68,7 +70,9 @@ final class Forwarding implements ServerInterceptor {
         if (leader.get().id() == memberId) {
             return next.startCall(call, headers);
         }
-        return forward(call, headers, url.get());
+        List<String> namedFirst =
+                Stream.concat(url.stream(), leader.get().clientUrls().stream()).distinct().toList();
+        return forward(call, headers, namedFirst);
     }
 
     /**
@@ -90,7 +94,7 @@ final class Forwarding implements ServerInterceptor {
     }
 
     private <Q, A> ServerCall.Listener<Q> forward(
-            ServerCall<Q, A> call, Metadata headers, String url) {
+            ServerCall<Q, A> call, Metadata headers, List<String> urls) {
         CallOptions options = CallOptions.DEFAULT;
         Deadline deadline = Context.current().getDeadline();
         if (deadline != null) {
@@ -98,7 +102,7 @@ final class Forwarding implements ServerInterceptor {
         }
         ClientCall<Q, A> upstream;
         try {
-            upstream = channels.to(url).newCall(call.getMethodDescriptor(), options);
+            upstream = channels.to(urls).newCall(call.getMethodDescriptor(), options);
         } catch (IllegalArgumentException unusable) {
             return refuse(call, ErrorCatalogue.NOT_LEADER.status());
         }

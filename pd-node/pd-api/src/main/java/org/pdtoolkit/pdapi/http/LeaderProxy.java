@@ -13,13 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
-import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.port.EndToEndHeaders;
 import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpResponses;
+import org.pdtoolkit.net.tls.ClientUrls;
 import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.pdapi.access.Audit;
 import org.pdtoolkit.placement.PdLeadership;
@@ -101,7 +101,7 @@ final class LeaderProxy {
         if (leadership.serving()) {
             return local.get().thenApply(Optional::of);
         }
-        List<String> urls = leadership.leader().map(Member::clientUrls).orElse(List.of());
+        List<String> urls = leadership.leader().map(client::urlsOf).orElse(List.of());
         if (!urls.isEmpty()) {
             return send(call, urls, 0).thenApply(Optional::of);
         }
@@ -123,7 +123,9 @@ final class LeaderProxy {
         }
         return exchange.handle(
                         (response, failure) ->
-                                failure == null ? done(copy(response)) : send(call, urls, next + 1))
+                                failure == null && !ClientUrls.isPlaintextRefusal(response)
+                                        ? done(copy(response))
+                                        : send(call, urls, next + 1))
                 .thenCompose(reply -> reply);
     }
 

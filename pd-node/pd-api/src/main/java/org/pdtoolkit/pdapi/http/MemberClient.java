@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.port.LazyHttpClient;
+import org.pdtoolkit.net.tls.ClientUrls;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 
@@ -36,6 +39,11 @@ public final class MemberClient {
         this.tls = tls;
         client =
                 new LazyHttpClient(CONNECT_TIMEOUT, builder -> TlsContexts.configure(builder, tls));
+    }
+
+    /** Returns the URLs at which to call a member, in order. */
+    public List<String> urlsOf(Member member) {
+        return ClientUrls.inCallOrder(member.clientUrls(), tls);
     }
 
     /**

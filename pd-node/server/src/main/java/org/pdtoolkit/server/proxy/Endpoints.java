@@ -7,10 +7,12 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.MemberUrl;
@@ -27,6 +29,7 @@ final class Endpoints {
     private final long failureWaitNanos;
     private final LongSupplier nanos;
     private final Random order;
+    private final Predicate<String> preferred;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile List<Endpoint> all = List.of();
 
@@ -74,8 +77,10 @@ final class Endpoints {
      * Creates an empty list.
      *
      * @param nanos a monotonic clock
+     * @param preferred selects the URLs to try before all others
      */
-    Endpoints(Duration failureWait, LongSupplier nanos, Random order) {
+    Endpoints(Duration failureWait, LongSupplier nanos, Random order, Predicate<String> preferred) {
+        this.preferred = preferred;
         this.failureWaitNanos = failureWait.toNanos();
         this.nanos = nanos;
         this.order = order;
@@ -131,6 +136,7 @@ final class Endpoints {
                             .resolved());
         }
         Collections.shuffle(next, order);
+        next.sort(Comparator.comparing(endpoint -> !preferred.test(endpoint.toString())));
         all = List.copyOf(next);
         boolean changed =
                 !next.stream()

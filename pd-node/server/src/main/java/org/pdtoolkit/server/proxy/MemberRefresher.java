@@ -27,6 +27,7 @@ import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.net.errors.CauseChain;
 import org.pdtoolkit.net.port.LazyHttpClient;
 import org.pdtoolkit.net.port.Outbound;
+import org.pdtoolkit.net.tls.ClientUrls;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
@@ -98,7 +99,10 @@ final class MemberRefresher implements AutoCloseable {
     }
 
     private void poll() throws InterruptedException {
-        List<String> asked = settings.endpoints().isEmpty() ? peerUrls : clientUrls;
+        List<String> asked =
+                settings.endpoints().isEmpty()
+                        ? peerUrls
+                        : ClientUrls.inCallOrder(clientUrls, settings.tls());
         List<String> problems = new ArrayList<>();
         for (String url : asked) {
             try {
@@ -122,10 +126,36 @@ final class MemberRefresher implements AutoCloseable {
         }
     }
 
-    private void update(Urls urls) {
+    /**
+     * Returns the advertised client URLs, with https in place of http where a member refuses
+     * plaintext. Members that advertise an https URL are called there, and need no probe.
+     */
+    private List<String> callable(Set<String> advertised) throws InterruptedException {
+        if (!ClientUrls.usesClientCertificates(settings.tls())
+                || advertised.stream().anyMatch(ClientUrls::isRemoteHttps)) {
+            return List.copyOf(advertised);
+        }
+        List<String> urls = new ArrayList<>();
+        for (String url : advertised) {
+            Optional<String> secure = ClientUrls.withTls(url);
+            urls.add(secure.isPresent() && refusesPlaintext(url) ? secure.get() : url);
+        }
+        return urls;
+    }
+
+    private boolean refusesPlaintext(String url) throws InterruptedException {
+        try {
+            return ClientUrls.isPlaintextRefusal(get(url + "/version"));
+        } catch (IOException | IllegalArgumentException unreachable) {
+            return false;
+        }
+    }
+
+    private void update(Urls urls) throws InterruptedException {
         lastProblem = "";
+        clientUrls = callable(urls.clients());
         List<URI> usable = new ArrayList<>();
-        for (String url : urls.clients()) {
+        for (String url : clientUrls) {
             try {
                 MemberUrl.of(url);
                 usable.add(URI.create(url));
@@ -134,9 +164,8 @@ final class MemberRefresher implements AutoCloseable {
             }
         }
         if (endpoints.update(usable)) {
-            LOG.info("the members' client URLs are {}", urls.clients());
+            LOG.info("the members' client URLs are {}", clientUrls);
         }
-        clientUrls = List.copyOf(urls.clients());
         List<String> peers = urls.peers().stream().sorted().toList();
         if (!peers.isEmpty() && !peers.equals(peerUrls)) {
             peerUrls = peers;
@@ -148,21 +177,22 @@ final class MemberRefresher implements AutoCloseable {
         }
     }
 
-    private Urls fetchFromPeerUrl(String url) throws IOException, InterruptedException {
+    private HttpResponse<byte[]> get(String url) throws IOException, InterruptedException {
         CompletableFuture<HttpResponse<byte[]>> exchange =
                 members.send(
-                        url + "/members",
-                        HttpRequest.newBuilder(),
-                        HttpResponse.BodyHandlers.ofByteArray());
-        HttpResponse<byte[]> response;
+                        url, HttpRequest.newBuilder(), HttpResponse.BodyHandlers.ofByteArray());
         try {
-            response = exchange.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return exchange.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new IOException(CauseChain.describe(e.getCause()), e);
         } catch (TimeoutException e) {
             exchange.cancel(true);
             throw new IOException("timed out", e);
         }
+    }
+
+    private Urls fetchFromPeerUrl(String url) throws IOException, InterruptedException {
+        HttpResponse<byte[]> response = get(url + "/members");
         if (response.statusCode() != 200) {
             throw new IOException("HTTP status " + response.statusCode());
         }

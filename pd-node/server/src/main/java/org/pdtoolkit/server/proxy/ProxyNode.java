@@ -19,6 +19,7 @@ import org.pdtoolkit.net.port.LazyHttpClient;
 import org.pdtoolkit.net.port.PortException;
 import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.port.PortServices;
+import org.pdtoolkit.net.tls.ClientUrls;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.server.observe.ClientMemoryMetrics;
 import org.pdtoolkit.server.observe.ProcessMetrics;
@@ -81,8 +82,13 @@ public final class ProxyNode implements AutoCloseable {
     public static ProxyNode start(ProxySettings settings, Supplier<List<String>> initialPeerUrls) {
         ClusterFile file = new ClusterFile(settings.dataDir());
         List<String> peers = peers(settings, file, initialPeerUrls);
+        boolean certificates = ClientUrls.usesClientCertificates(settings.tls());
         Endpoints endpoints =
-                new Endpoints(settings.times().failureWait(), System::nanoTime, new Random());
+                new Endpoints(
+                        settings.times().failureWait(),
+                        System::nanoTime,
+                        new Random(),
+                        url -> certificates && ClientUrls.isRemoteHttps(url));
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(
                         task -> {

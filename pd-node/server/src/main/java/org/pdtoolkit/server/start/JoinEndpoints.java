@@ -94,7 +94,7 @@ final class JoinEndpoints {
     }
 
     private ClusterGrpc.ClusterBlockingStub stub(String url) {
-        return ClusterGrpc.newBlockingStub(channels.to(url))
+        return ClusterGrpc.newBlockingStub(channels.to(List.of(url)))
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 

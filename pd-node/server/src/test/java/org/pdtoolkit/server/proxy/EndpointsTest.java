@@ -23,7 +23,7 @@ class EndpointsTest {
 
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 1);
     private final Endpoints endpoints =
-            new Endpoints(Duration.ofSeconds(5), now::get, new Random(1));
+            new Endpoints(Duration.ofSeconds(5), now::get, new Random(1), url -> false);
 
     @Test
     void oneThatFailedComesBackAfterTheWait() {

@@ -1,7 +1,7 @@
 package org.pdtoolkit.tools.simulator;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -54,7 +54,7 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
             new HashMap<>();
     private SimCluster world;
     private RecoveryExecutor recovery;
-    private ManagedChannel leader;
+    private Channel leader;
     private RequestHeader header = RequestHeader.getDefaultInstance();
 
     /**
@@ -117,7 +117,7 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
                 if (members.getLeader().getClientUrlsCount() > 0) {
                     long clusterId = members.getHeader().getClusterId();
                     header = RequestHeader.newBuilder().setClusterId(clusterId).build();
-                    leader = channels.to(members.getLeader().getClientUrls(0));
+                    leader = channels.to(members.getLeader().getClientUrlsList());
                     return;
                 }
             } catch (StatusRuntimeException unreachable) {

@@ -33,6 +33,7 @@ import org.pdtoolkit.member.peer.MemberHttp;
 import org.pdtoolkit.member.peer.PeerHttpClient;
 import org.pdtoolkit.member.peer.PeerHttpClient.Listing;
 import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.tls.ClientUrls;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.JsonTree;
@@ -169,7 +170,7 @@ final class RepairClient implements RepairTarget, AutoCloseable {
         config.join().orElse(List.of()).forEach(url -> urls.add(url.toString()));
         members.stream().filter(m -> !m.learner()).forEach(m -> urls.addAll(m.clientUrls()));
         config.advertiseClientUrls().forEach(url -> urls.remove(url.toString()));
-        return List.copyOf(urls);
+        return ClientUrls.inCallOrder(List.copyOf(urls), TlsSettings.toClientPorts(config));
     }
 
     /** pd-node 0.3.0 and members with etcd-only have no identity route. */

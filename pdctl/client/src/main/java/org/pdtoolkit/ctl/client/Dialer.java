@@ -8,6 +8,7 @@ import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,11 @@ final class Dialer {
 
     /** The address that last accepted a connection, by host and port. It is tried first. */
     private static final Map<String, InetAddress> WORKING = new ConcurrentHashMap<>();
+
+    /** The results of {@link #needsTls}. */
+    private static final Map<Endpoint, Boolean> REFUSES_PLAINTEXT = new ConcurrentHashMap<>();
+
+    private static final int REFUSAL_BYTES_MAX = 1024;
 
     /** Looks up the addresses of a host. */
     interface HostResolver {
@@ -104,12 +110,26 @@ final class Dialer {
         return open(endpoint, deadline, true, protocols).socket();
     }
 
-    private Link open(Endpoint endpoint, long deadline, boolean tunnel, String[] protocols)
-            throws NotSentException {
+    /** Opens a TCP connection, and sends nothing to the endpoint. */
+    Socket openTcp(Endpoint endpoint, long deadline) throws IOException {
+        requireOnline();
+        return reach(endpoint, deadline, true).socket();
+    }
+
+    private void requireOnline() {
         if (connection.isOffline()) {
             throw CtlException.usage(
                     "this command needs a running cluster, and --bundle reads only the archive",
                     "run the command without --bundle");
+        }
+    }
+
+    private Link open(Endpoint endpoint, long deadline, boolean tunnel, String[] protocols)
+            throws NotSentException {
+        requireOnline();
+        if (!endpoint.secure() && needsTls(endpoint, deadline)) {
+            return open(
+                    new Endpoint(endpoint.base(), false).withTls(true), deadline, true, protocols);
         }
         // Load the TLS files first, so that a bad file is reported even if the port is closed.
         SSLSocketFactory factory = endpoint.secure() ? tls() : null;
@@ -130,6 +150,36 @@ final class Dialer {
             close(socket);
             throw e;
         }
+    }
+
+    /**
+     * Returns whether an http address refuses plaintext from this host. A member that requires
+     * client certificates does, even if it advertises the address, and accepts TLS there instead.
+     */
+    private boolean needsTls(Endpoint endpoint, long deadline) throws NotSentException {
+        if (connection.cert().isEmpty() || ProxyRules.isLoopback(endpoint)) {
+            return false;
+        }
+        Boolean refuses = REFUSES_PLAINTEXT.get(endpoint);
+        if (refuses == null) {
+            try {
+                Link link = reach(endpoint, deadline, false);
+                try (Socket socket = link.socket()) {
+                    HttpResponseStream response =
+                            Probe.send(new Link(socket, endpoint, link.proxy()), deadline);
+                    refuses =
+                            response.status() == 403
+                                    && ServerErrors.refusesPlaintext(
+                                            new String(
+                                                    response.readNBytes(REFUSAL_BYTES_MAX),
+                                                    StandardCharsets.UTF_8));
+                }
+            } catch (IOException e) {
+                throw new NotSentException(e);
+            }
+            REFUSES_PLAINTEXT.put(endpoint, refuses);
+        }
+        return refuses;
     }
 
     private Link reach(Endpoint endpoint, long deadline, boolean tunnel) throws IOException {

@@ -52,7 +52,7 @@ public record Probe(long offsetMillis, long errorMillis, Instant certificateExpi
         Endpoint plain = new Endpoint("http://" + address.authority(), true);
         long deadline = System.nanoTime() + connection.timeout().toNanos();
         try {
-            new Dialer(connection).open(plain, deadline).close();
+            new Dialer(connection).openTcp(plain, deadline).close();
             return true;
         } catch (IOException e) {
             Cancellation.check();

@@ -22,7 +22,7 @@ final class ProxyRules {
         }
         String host = endpoint.host().toLowerCase(Locale.ROOT);
         InetAddress address = literal(host);
-        if (host.equals("localhost") || address != null && address.isLoopbackAddress()) {
+        if (isLoopback(endpoint)) {
             return null;
         }
         for (String entry :
@@ -32,6 +32,13 @@ final class ProxyRules {
             }
         }
         return ProxyServer.parse(variable, url);
+    }
+
+    /** Returns whether the host is localhost or a loopback address. Resolves no name. */
+    static boolean isLoopback(Endpoint endpoint) {
+        String host = endpoint.host().toLowerCase(Locale.ROOT);
+        InetAddress address = literal(host);
+        return host.equals("localhost") || address != null && address.isLoopbackAddress();
     }
 
     private static String value(Map<String, String> environment, String name) {

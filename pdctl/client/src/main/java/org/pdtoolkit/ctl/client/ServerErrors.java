@@ -173,4 +173,9 @@ final class ServerErrors {
                         || message.startsWith("[schema:1049]")
                         || message.startsWith("All tables are not found"));
     }
+
+    /** Returns whether a member says that it accepts only TLS from this host. */
+    static boolean refusesPlaintext(String body) {
+        return body.contains("accepts plaintext only from loopback");
+    }
 }

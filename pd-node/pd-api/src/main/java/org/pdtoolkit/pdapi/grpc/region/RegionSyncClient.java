@@ -93,7 +93,7 @@ public final class RegionSyncClient implements AutoCloseable {
             followed = wanted;
             Stream opened = new Stream();
             stream = opened;
-            PDGrpc.newStub(channels.to(leader.get().clientUrls().get(0))).syncRegions(opened);
+            PDGrpc.newStub(channels.to(leader.get().clientUrls())).syncRegions(opened);
             opened.sendRequest();
         }
     }

@@ -93,7 +93,7 @@ public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
         CompletableFuture<A> answer = new CompletableFuture<>();
         try {
             PDGrpc.PDStub member =
-                    PDGrpc.newStub(channels.to(target.clientUrls().get(0)))
+                    PDGrpc.newStub(channels.to(target.clientUrls()))
                             .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
             call.accept(member, observer(target, answer));
         } catch (IllegalArgumentException unusable) {

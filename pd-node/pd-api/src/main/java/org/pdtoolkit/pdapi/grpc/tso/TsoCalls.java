@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,7 +41,7 @@ public final class TsoCalls implements PdCalls {
     private final ScheduledExecutorService timer;
     private final TsoCounters counters;
     private final Tuning tuning;
-    private final Function<String, Channel> channels;
+    private final Function<List<String>, Channel> channels;
     private final Set<TsoStream> served = ConcurrentHashMap.newKeySet();
     private final Headers headers = new Headers();
 
@@ -58,7 +59,7 @@ public final class TsoCalls implements PdCalls {
             ScheduledExecutorService timer,
             TsoCounters counters,
             Tuning tuning,
-            Function<String, Channel> channels) {
+            Function<List<String>, Channel> channels) {
         this.channels = channels;
         change.onSuccessor(() -> served.forEach(TsoStream::onSuccessor));
         this.cluster = cluster;

@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -31,11 +32,11 @@ final class TsoRelay {
     private static final Metadata.Key<String> RELAYED =
             Metadata.Key.of("pd-tso-relayed", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final Function<String, Channel> channels;
+    private final Function<List<String>, Channel> channels;
     private final ServerCall<?, ?> call;
     private final Metadata received;
 
-    TsoRelay(Function<String, Channel> channels, ServerCall<?, ?> call, Metadata received) {
+    TsoRelay(Function<List<String>, Channel> channels, ServerCall<?, ?> call, Metadata received) {
         this.channels = channels;
         this.call = call;
         this.received = received;
@@ -55,7 +56,7 @@ final class TsoRelay {
         try {
             channel =
                     ClientInterceptors.intercept(
-                            channels.apply(leader.clientUrls().get(0)),
+                            channels.apply(leader.clientUrls()),
                             MetadataUtils.newAttachHeadersInterceptor(metadata));
         } catch (IllegalArgumentException unusable) {
             return CompletableFuture.completedFuture(null);

@@ -253,7 +253,7 @@ public final class MemberEndpoints implements HttpEndpoints {
     /** Pings the client URLs of a member in order, and returns whether any responds. */
     private CompletableFuture<Boolean> isHealthy(Member member) {
         CompletableFuture<Boolean> response = CompletableFuture.completedFuture(false);
-        for (String url : member.clientUrls()) {
+        for (String url : client.urlsOf(member)) {
             response =
                     response.thenCompose(
                             answered ->

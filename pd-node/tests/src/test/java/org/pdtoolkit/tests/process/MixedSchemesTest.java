@@ -1,0 +1,245 @@
+package org.pdtoolkit.tests.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.net.support.Certificates;
+import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
+import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.wire.etcdserverpb.LeaseGrantRequest;
+import org.pdtoolkit.wire.etcdserverpb.LeaseGrpc;
+import org.pdtoolkit.wire.etcdserverpb.LeaseTimeToLiveRequest;
+import org.pdtoolkit.wire.metapb.Peer;
+import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.pdpb.BootstrapRequest;
+import org.pdtoolkit.wire.pdpb.GetMembersResponse;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+
+/**
+ * Tests that members, a proxy and pdctl reach members whose first client URL refuses plaintext.
+ * Loopback is exempt from that refusal, so the members listen on another address of this machine.
+ */
+class MixedSchemesTest {
+    @TempDir Path directory;
+
+    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final int base = Ports.free(7);
+    private String host;
+    private TlsFiles files;
+    private HttpClient http;
+
+    @BeforeEach
+    void issueCertificate() throws Exception {
+        Optional<String> address = ownAddress();
+        assumeTrue(address.isPresent(), "not applicable: this machine has only loopback");
+        host = address.get();
+        X509Bundle authority = Certificates.authority("CN=test authority");
+        X509Bundle node =
+                new CertificateBuilder()
+                        .ecp256()
+                        .subject("CN=node")
+                        .addSanIpAddress(host)
+                        .addSanIpAddress("127.0.0.1")
+                        .buildIssuedBy(authority);
+        Certificates certificates = new Certificates(authority, node);
+        files = certificates.files(directory, true);
+        http =
+                HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .sslContext(certificates.clientContext())
+                        .build();
+    }
+
+    private static Optional<String> ownAddress() throws IOException {
+        for (NetworkInterface device : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+            for (InetAddress address : Collections.list(device.getInetAddresses())) {
+                if (device.isUp()
+                        && address instanceof Inet4Address
+                        && !address.isLoopbackAddress()) {
+                    return Optional.of(address.getHostAddress());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(NodeProcess::close);
+    }
+
+    private String plain(int member) {
+        return "http://" + host + ":" + (base + member);
+    }
+
+    private String secure(int member) {
+        return "https://" + host + ":" + (base + 2 + member);
+    }
+
+    private String peer(int member) {
+        return "https://127.0.0.1:" + (base + 4 + member);
+    }
+
+    private List<String> tlsFlags() {
+        return List.of(
+                "--cacert=" + files.authority().orElseThrow(),
+                "--cert=" + files.certificate(),
+                "--key=" + files.key());
+    }
+
+    private void start(String name, String... more) {
+        List<String> flags = new ArrayList<>(List.of(more));
+        flags.add("--name=" + name);
+        flags.add("--data-dir=" + directory.resolve(name));
+        flags.addAll(tlsFlags());
+        flags.addAll(Elections.SLOW);
+        NodeProcess node = new NodeProcess(name, flags, directory.resolve(name + ".log"));
+        nodes.add(node);
+        node.start();
+    }
+
+    private void startMember(int member, boolean advertisesHttps, String cluster) {
+        String both = plain(member) + "," + secure(member);
+        start(
+                "pd" + member,
+                cluster,
+                "--peer-urls=" + peer(member),
+                "--client-urls=" + both,
+                "--advertise-client-urls=" + (advertisesHttps ? both : plain(member)));
+    }
+
+    /** Returns the status and the body, or the error. */
+    private String get(String url) {
+        nodes.forEach(node -> assertTrue(node.isAlive(), node::output));
+        try {
+            HttpResponse<String> response =
+                    http.send(
+                            HttpRequest.newBuilder(URI.create(url)).timeout(Await.LIMIT).build(),
+                            HttpResponse.BodyHandlers.ofString());
+            return response.statusCode() + " " + response.body();
+        } catch (IOException e) {
+            return e.toString();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        }
+    }
+
+    private String awaitOk(String url) {
+        return Await.value(url, () -> get(url), response -> response.startsWith("200 "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theProductsOwnCallsUseTls(boolean advertisesHttps) {
+        startMember(0, advertisesHttps, "--initial-cluster=pd0=" + peer(0));
+        awaitOk(secure(0) + "/pd/api/v1/config/replicate");
+        assertTrue(get(plain(0) + "/version").startsWith("403 "));
+        startMember(1, advertisesHttps, "--join=" + peer(0));
+        awaitOk(secure(1) + "/pd/api/v1/config/replicate");
+        Await.until(
+                "two healthy members",
+                () ->
+                        awaitOk(secure(1) + "/pd/api/v1/health")
+                                        .split("\"health\": true", -1)
+                                        .length
+                                == 3);
+
+        try (PdEndpoints endpoints = new PdEndpoints(List.of(secure(1)), Optional.of(files))) {
+            assertFollowerCallsLeader(endpoints);
+            assertProxyForwards(endpoints);
+        }
+        String flags = " -u " + secure(1) + " " + String.join(" ", tlsFlags());
+        for (String command : List.of("tso now", "member list -o json", "wait ready --members 2")) {
+            Pdctl.Output output = Pdctl.inProcess(Map.of(), command + flags);
+            assertEquals(0, output.exitCode(), output::toString);
+            assertFalse(output.out().contains("null"), output::toString);
+        }
+    }
+
+    private void assertFollowerCallsLeader(PdEndpoints endpoints) {
+        GetMembersResponse members = endpoints.awaitMembers(secure(1));
+        assertEquals("pd0", members.getLeader().getName());
+        Metadata forwarded = new Metadata();
+        forwarded.put(
+                Metadata.Key.of("pd-forwarded-host", Metadata.ASCII_STRING_MARSHALLER), plain(0));
+        BootstrapRequest bootstrap =
+                BootstrapRequest.newBuilder()
+                        .setHeader(
+                                RequestHeader.newBuilder()
+                                        .setClusterId(members.getHeader().getClusterId()))
+                        .setStore(
+                                Store.newBuilder()
+                                        .setId(1)
+                                        .setAddress("mock://1")
+                                        .setVersion("8.5.0"))
+                        .setRegion(
+                                Region.newBuilder()
+                                        .setId(2)
+                                        .addPeers(Peer.newBuilder().setId(3).setStoreId(1)))
+                        .build();
+        // The follower's first call must succeed: it has no connection to the leader yet.
+        assertFalse(
+                PDGrpc.newBlockingStub(endpoints.channel(secure(1)))
+                        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(forwarded))
+                        .withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS)
+                        .bootstrap(bootstrap)
+                        .getHeader()
+                        .hasError());
+        assertLeaseIsServed(endpoints, secure(1));
+        Await.until("region sync", () -> nodes.get(1).output().contains("region cache is in sync"));
+    }
+
+    /** Only the Raft leader knows the remaining time of a lease. */
+    private static void assertLeaseIsServed(PdEndpoints endpoints, String url) {
+        LeaseGrpc.LeaseBlockingStub leases =
+                LeaseGrpc.newBlockingStub(endpoints.channel(url))
+                        .withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS);
+        long id = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3600).build()).getID();
+        LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(id).build();
+        assertEquals(3600, leases.leaseTimeToLive(request).getGrantedTTL());
+    }
+
+    private void assertProxyForwards(PdEndpoints endpoints) {
+        String proxy = "https://127.0.0.1:" + (base + 6);
+        start("proxy", "--proxy=on", "--endpoints=" + secure(1), "--client-urls=" + proxy);
+        // The first response of a member must be a success.
+        String response =
+                Await.value(
+                        "a member's response",
+                        () -> get(proxy + "/pd/api/v1/config/replicate"),
+                        text -> text.matches("(?s)[24]\\d\\d .*"));
+        assertTrue(response.startsWith("200 "), response);
+        assertLeaseIsServed(endpoints, proxy);
+    }
+}
