@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.pdtoolkit.ctl.EtcdServer.proto;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +18,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -529,28 +526,13 @@ class MigrateTest {
                             evidence.resolve(name + ".json"),
                             "{\"log\":{\"base_term\":1,\"last_term\":" + term + "}}");
                 } else if (!term.equals("-")) {
-                    writeWal(evidence.resolve(name), term);
+                    WalFiles.write(evidence.resolve(name), term);
                 }
             }
             Cli cli = run(words.toArray(String[]::new));
             assertEquals(exit, cli.exit(), cli.out() + cli.err());
             assertEquals(data.contains("-"), cli.out().contains("could not be fetched"), cli.out());
         }
-    }
-
-    private static void writeWal(Path member, String lastTerm) throws IOException {
-        ByteBuffer wal = ByteBuffer.allocate(256).order(ByteOrder.LITTLE_ENDIAN);
-        CRC32C crc = new CRC32C();
-        for (String term : List.of("1", lastTerm)) {
-            byte[] entry = proto(2, term.equals("2") ? 2 : 1);
-            crc.update(entry);
-            byte[] record = proto(1, 2, 2, term.equals("x") ? 0 : crc.getValue(), 3, entry);
-            long padding = -record.length & 7;
-            wal.putLong(record.length | (padding == 0 ? 0 : (0x80 | padding) << 56));
-            wal.put(record).put(new byte[(int) padding]);
-        }
-        Path directory = Files.createDirectories(member.resolve("member/wal"));
-        Files.write(directory.resolve("0000000000000000-0000000000000000.wal"), wal.array());
     }
 
     @Test
@@ -669,9 +651,30 @@ class MigrateTest {
         assertEquals(7, run("migrate", "plan", "--unit", "pd").exit());
         serve("v1/members/elections", "[]");
         assertFailed(7, run("migrate", "check", "--pd-version", version), "release");
-        serve("v1/schedulers", "['balance-range-scheduler']");
-        assertFailed(7, run("migrate", "check", "--pd-version", "v8.5.3"), "release");
-        assertFailed(0, run("migrate", "check", "--pd-version", "v8.5.4"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "evict-stopping-store-scheduler, v8.5.2, v8.5.5",
+        "balance-range-scheduler, v8.5.3, v8.5.4",
+        "evict-slow-trend-scheduler, v6.5.12, v7.1.6"
+    })
+    void aSchedulerThatPdServerLacksDoesNotBlockTheWayBack(String name, String lacks, String has) {
+        serve("v1/members/elections", "[]");
+        serve("v1/version", "{'version':'" + lacks + "'}");
+        serve("v1/schedulers", "['balance-leader-scheduler','" + name + "']");
+        Cli announced = run("migrate", "check");
+        assertFailed(0, announced);
+        assertTrue(announced.out().contains(lacks + " has no " + name), announced.out());
+        Cli newer = run("migrate", "check", "--pd-version", has);
+        assertFailed(0, newer);
+        assertFalse(newer.out().contains(name), newer.out());
+
+        String file = record();
+        serve("v1/schedulers", "['balance-leader-scheduler']");
+        assertFailed(0, run("migrate", "verify", file));
+        serve("v1/version", "{'version':'" + has + "'}");
+        assertFailed(9, run("migrate", "verify", file), "schedulers");
     }
 
     @Test

@@ -288,7 +288,8 @@ public final class MigrateCommand {
     }
 
     private static CheckReport compare(Invocation call, Object before) {
-        return new RecordComparison(before, ClusterRecord.read(new LiveCluster(call))).run();
+        LiveCluster cluster = new LiveCluster(call);
+        return new RecordComparison(before, ClusterRecord.read(cluster), cluster.version()).run();
     }
 
     /** Prints the program, the cluster id, the leader, its term and all members on one line. */

@@ -58,7 +58,7 @@ final class MigrationChecks {
     MigrationChecks(Invocation call, LiveCluster cluster) {
         this.cluster = cluster;
         this.shell = new ShellCommands(call);
-        this.releases = new ReleaseChecks(cluster, report, shell);
+        this.releases = new ReleaseChecks(cluster, report);
         this.pdVersion = call.option(ReleaseChecks.OPTION);
         this.tiup = call.option(MigrationScript.TIUP) == null ? null : new TiupChecks(call, report);
     }

@@ -21,11 +21,14 @@ final class RecordComparison {
     private static final String STOP =
             "stop the cluster's clients, and check which snapshot was restored";
 
+    private final PdRelease release;
     private final Object before;
     private final Map<String, Object> after;
     private final CheckReport report = new CheckReport("migrate verify");
 
-    RecordComparison(Object before, Map<String, Object> after) {
+    /** Creates the comparison for a cluster whose server now reports {@code version}. */
+    RecordComparison(Object before, Map<String, Object> after, String version) {
+        this.release = PdRelease.parse(version).orElse(PdRelease.MASTER);
         this.before = before;
         this.after = after;
     }
@@ -150,6 +153,11 @@ final class RecordComparison {
         if (section.equals(ClusterRecord.SETTINGS)
                 || section.equals(ClusterRecord.SCHEDULER_SETTINGS)) {
             names.removeIf(name -> !old.containsKey(name) || !now.containsKey(name));
+        }
+        if (section.equals(ClusterRecord.SCHEDULERS)) {
+            // 'migrate check' and the conversion of the snapshot have named this loss.
+            names.removeIf(
+                    name -> !now.containsKey(name) && ReleaseChecks.lacksScheduler(release, name));
         }
         if (section.equals(ClusterRecord.MEMBERS)) {
             List<?> unstarted = Json.list(after, ClusterRecord.UNSTARTED);

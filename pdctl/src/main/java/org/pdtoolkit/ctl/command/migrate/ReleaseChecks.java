@@ -3,13 +3,12 @@ package org.pdtoolkit.ctl.command.migrate;
 import java.util.List;
 import java.util.Optional;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.units.PdRelease;
 
 /** The checks of {@code migrate check} that depend on pd-server's release. */
-record ReleaseChecks(LiveCluster cluster, CheckReport report, ShellCommands shell) {
+record ReleaseChecks(LiveCluster cluster, CheckReport report) {
     static final String OPTION = "--pd-version";
     static final String USE_SUPPORTED =
             "use pd-server of one of the releases " + PdRelease.supportedSeries();
@@ -18,6 +17,12 @@ record ReleaseChecks(LiveCluster cluster, CheckReport report, ShellCommands shel
 
     static String unsupported(String version) {
         return "pd-server " + version + " is not a supported release";
+    }
+
+    static boolean lacksScheduler(PdRelease release, String name) {
+        return SchedulerType.of(name)
+                .filter(type -> !release.hasScheduler(type.listed()))
+                .isPresent();
     }
 
     /**
@@ -65,14 +70,11 @@ record ReleaseChecks(LiveCluster cluster, CheckReport report, ShellCommands shel
     private void fits(PdRelease release) {
         for (Object item : cluster.list("/pd/api/v1/schedulers")) {
             String name = String.valueOf(item);
-            if (SchedulerType.of(name)
-                    .filter(type -> !release.hasScheduler(type.listed()))
-                    .isPresent()) {
-                report.failed(
+            if (lacksScheduler(release, name)) {
+                report.warning(
                         RELEASE,
-                        "pd-server " + release + " has no " + name,
-                        "remove the scheduler",
-                        shell.pdctl("scheduler remove", name));
+                        "pd-server " + release + " has no " + name + ", so the way back stops it",
+                        "go back to a newer release if the cluster needs the scheduler");
             }
         }
         if (!release.has(PdRelease.Trait.RESOURCE_GROUPS)

@@ -31,7 +31,7 @@ class ReleaseSamplesTest {
     private static long differences(String before, String after) {
         Map<String, Object> now = new LinkedHashMap<>();
         ((Map<?, ?>) Json.parse(after)).forEach((name, value) -> now.put(name.toString(), value));
-        return new RecordComparison(Json.parse(before), now)
+        return new RecordComparison(Json.parse(before), now, "")
                 .run()
                 .count(CheckReport.Verdict.FAILED);
     }
