@@ -9,8 +9,12 @@ import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.tidb.TableNames;
 
-/** The key ranges that no region covers. PD's response lists pairs of hex keys. */
-record RangeHolesView(String raw, TableNames names) implements TableView {
+/**
+ * The key ranges that no region covers. PD's response lists pairs of hex keys.
+ *
+ * @param terminal whether to say that there are none; scripts test for empty output instead
+ */
+record RangeHolesView(String raw, TableNames names, boolean terminal) implements TableView {
     @Override
     public Object tree() {
         return Json.parse(raw);
@@ -32,8 +36,9 @@ record RangeHolesView(String raw, TableNames names) implements TableView {
 
     @Override
     public String render(Screen screen, Colors paint) {
-        return Json.items(tree()).isEmpty()
-                ? "no holes: the regions cover all keys\n"
-                : table().text(screen.columns(), paint);
+        if (Json.items(tree()).isEmpty()) {
+            return terminal ? "no holes: the regions cover all keys\n" : "";
+        }
+        return table().text(screen.columns(), paint);
     }
 }

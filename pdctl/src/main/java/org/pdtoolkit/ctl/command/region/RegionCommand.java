@@ -121,7 +121,9 @@ public final class RegionCommand {
     private static void holes(Invocation call) {
         call.show(
                 new RangeHolesView(
-                        get(call, REGIONS + "/range-holes").body() + "\n", call.names()));
+                        get(call, REGIONS + "/range-holes").body() + "\n",
+                        call.names(),
+                        call.isForPeople()));
     }
 
     private static void plain(Invocation call, String path) {
