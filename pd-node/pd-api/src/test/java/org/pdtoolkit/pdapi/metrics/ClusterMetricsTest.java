@@ -157,6 +157,31 @@ class ClusterMetricsTest {
         assertFalse(scrape().keySet().stream().anyMatch(name -> name.contains("\"1-out\"")));
     }
 
+    /** MONITORING.md names these series for queries that need the label {@code store}. */
+    @ParameterizedTest
+    @CsvSource({
+        "storage_size, store_used",
+        "storage_capacity, store_capacity",
+        "region_count, region_count",
+        "leader_count, leader_count",
+        "witness_count, witness_count",
+        "learner_count, learner_count"
+    })
+    void aSummedSizeRemainsAvailableByStore(String type, String replacement) {
+        String labels = "pd_cluster_status{engine=\"tikv\",store=\"2\",type=\"";
+        Double value = scrape().get(labels + type + "\"}");
+        version = "v8.5.2";
+        Map<String, Double> metrics = scrape();
+        String series = "pd_scheduler_store_status.*store=\"2\",type=\"" + replacement + "\".";
+        assertEquals(
+                List.of(value),
+                metrics.keySet().stream()
+                        .filter(name -> name.matches(series))
+                        .map(metrics::get)
+                        .toList());
+        assertTrue(metrics.containsKey(labels + "store_up_count\"}"));
+    }
+
     @Test
     void scatteredRegionsAreCountedByOutcome() {
         RegionScatterer scatter = scheduling.scheduling.scatter();
