@@ -24,14 +24,14 @@ import org.pdtoolkit.tests.support.Elections;
 
 /**
  * Upgrades three members from an older release with {@code pd-rolling-restart}, under timestamp and
- * KV load, and then goes back.
+ * KV load, and then goes back. On the way, {@link BuildComparison} compares the two builds.
  *
  * <p>The release is built from this repository's history into {@code target/releases}. The system
  * property {@code upgrade.from} names a built checkout to use instead.
  */
 class RollingUpgradeTest {
-    /** The commit of the previous release, 0.5.0. */
-    private static final String RELEASE = "49c44413";
+    /** The commit of the previous release, 0.6.0. */
+    private static final String RELEASE = "25c6f5e1";
 
     private static final String LEADER_CHANGES = "pdctl member history -o raw --jq '.[].cause'";
 
@@ -69,9 +69,12 @@ class RollingUpgradeTest {
             String current = Files.readString(directory.resolve("bin/pd-node"));
             host.install("pd-node", old);
             host.startCluster(
-                    "election-interval = \"" + Elections.SLOW_SECONDS + "s\"", "lease = 20");
+                    "election-interval = \"" + Elections.SLOW_SECONDS + "s\"",
+                    "lease = 20",
+                    "announced-version = \"v8.5.2\"");
             host.startStores("--stores=3", "--regions=8");
             host.run("pdctl config set leader-schedule-limit 7");
+            BuildComparison builds = new BuildComparison(host, release);
             TsoClient first = new TsoClient(endpoints, 1).eager();
             TsoClient second = new TsoClient(endpoints, 2);
             KvWriter writer = new KvWriter(endpoints);
@@ -87,14 +90,22 @@ class RollingUpgradeTest {
                     host.run(
                             "for n in 2 3 1; do sleep 2; pdctl member leader transfer pd$n;"
                                     + " done; sleep 2");
+                } else {
+                    builds.recordRelease();
                 }
                 times[1] = System.nanoTime();
                 restartAll(host, current, false);
                 times[2] = System.nanoTime();
+                if (!timed) {
+                    builds.probeThisBuild();
+                }
                 restartAll(host, old, true);
                 TsoClient.awaitMore(List.of(first, second), 100, Await.LIMIT);
                 times[3] = System.nanoTime();
                 Await.until("writes", () -> writer.acknowledged() > 100);
+                if (!timed) {
+                    builds.assertNothingIsLost();
+                }
             }
             assertEquals(
                     List.of(), TsoHistory.violations(List.of(first.history(), second.history())));
@@ -167,15 +178,15 @@ class RollingUpgradeTest {
                             checkout.toString()));
         }
         assertTrue(succeeds("git", "-C", checkout.toString(), "checkout", "-q", RELEASE));
-        // Only the server, without the checks and the class-data archives that scripts/build would
-        // add.
+        // Only the server and pdctl, without the checks and the class-data archives that
+        // scripts/build would add.
         assertTrue(
                 succeeds(
                         "mvn",
                         "--batch-mode",
                         "--quiet",
                         "--file=" + checkout.resolve("pom.xml"),
-                        "--projects=pd-node/server",
+                        "--projects=pd-node/server,pdctl",
                         "--also-make",
                         "-Dmaven.test.skip=true",
                         "-Danalysis.skip",

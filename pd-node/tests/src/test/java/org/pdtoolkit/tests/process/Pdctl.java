@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -25,9 +26,10 @@ public final class Pdctl {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
     /** Maven packages pdctl before this module's tests run. */
-    private static final Path LIB = ROOT.resolve("pdctl/target/dist/lib");
+    private static final String LIB = "pdctl/target/dist/lib";
 
-    private static Method entry;
+    /** The entry point of each checkout's pdctl. */
+    private static final Map<Path, Method> ENTRIES = new HashMap<>();
 
     /** The exit code of pdctl and its two streams. */
     public record Output(int exitCode, String out, String err) {}
@@ -35,7 +37,8 @@ public final class Pdctl {
     private Pdctl() {}
 
     public static void assumePackaged() {
-        Assumptions.assumeTrue(Files.isDirectory(LIB), "pdctl is not packaged: " + LIB);
+        Assumptions.assumeTrue(
+                Files.isDirectory(ROOT.resolve(LIB)), "pdctl is not packaged: " + LIB);
     }
 
     /** Returns the command line that starts pdctl on the JVM of the tests. */
@@ -76,13 +79,18 @@ public final class Pdctl {
 
     /** Runs one line of a pdctl script in this JVM, with only the given environment variables. */
     public static Output inProcess(Map<String, String> environment, String line) {
+        return inProcess(ROOT, environment, line);
+    }
+
+    /** Like {@link #inProcess(Map, String)}, with the pdctl of another built checkout. */
+    public static Output inProcess(Path checkout, Map<String, String> environment, String line) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         InputStream in = new ByteArrayInputStream((line + "\n").getBytes(StandardCharsets.UTF_8));
         String[] flags = {"--timeout", "30s"};
         try {
             return new Output(
-                    (Integer) entry().invoke(null, flags, in, out, err, environment),
+                    (Integer) entry(checkout).invoke(null, flags, in, out, err, environment),
                     out.toString(StandardCharsets.UTF_8),
                     err.toString(StandardCharsets.UTF_8));
         } catch (ReflectiveOperationException | IOException e) {
@@ -91,10 +99,12 @@ public final class Pdctl {
     }
 
     /** Loads pdctl once, apart from the class path of the tests. */
-    private static synchronized Method entry() throws ReflectiveOperationException, IOException {
+    private static synchronized Method entry(Path checkout)
+            throws ReflectiveOperationException, IOException {
+        Method entry = ENTRIES.get(checkout);
         if (entry == null) {
             List<URL> jars = new ArrayList<>();
-            try (Stream<Path> files = Files.list(LIB)) {
+            try (Stream<Path> files = Files.list(checkout.resolve(LIB))) {
                 for (Path jar : files.toList()) {
                     jars.add(jar.toUri().toURL());
                 }
@@ -110,6 +120,7 @@ public final class Pdctl {
                                     OutputStream.class,
                                     OutputStream.class,
                                     Map.class);
+            ENTRIES.put(checkout, entry);
         }
         return entry;
     }
