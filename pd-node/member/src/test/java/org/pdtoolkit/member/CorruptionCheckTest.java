@@ -2,6 +2,7 @@ package org.pdtoolkit.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.pdtoolkit.member.TestCluster.error;
 import static org.pdtoolkit.member.TestCluster.get;
 import static org.pdtoolkit.member.TestCluster.put;
@@ -73,13 +74,17 @@ class CorruptionCheckTest {
             get(follower.etcd().barrier());
             long last = leader.lastLogEntry().index();
             Op.Put write = Op.Put.of(Bytes.utf8("k"), Bytes.EMPTY);
-            for (NodeRuntime node : List.of(leader, follower)) {
+            // The new members may still publish their URLs and history, in a few entries.
+            int rounds = 30;
+            for (int i = 0; i < 2 * rounds; i++) {
+                NodeRuntime node = i < rounds ? leader : follower;
                 assertEquals(KvError.CORRUPT, error(node.kv().put(write)));
                 assertEquals(KvError.CORRUPT, error(node.kv().leaseGrant(0, 5)));
                 assertEquals(KvError.CORRUPT, error(node.kv().leaseRevoke(7)));
                 assertEquals(KvError.CORRUPT, error(node.etcd().compact(1, false)));
             }
-            assertEquals(last, leader.lastLogEntry().index());
+            long added = leader.lastLogEntry().index() - last;
+            assertTrue(added < rounds, added + " entries were added");
             get(leader.alarms().deactivate(1, Alarm.Type.CORRUPT));
             get(follower.kv().put(write));
         }
