@@ -35,7 +35,7 @@ public final class EventLog {
     private final Output output;
 
     public EventLog() {
-        this((level, marker, line) -> LOG.log(level, marker, "{}", line));
+        this((level, marker, line) -> LOG.log(level, marker, line));
     }
 
     EventLog(Output output) {
