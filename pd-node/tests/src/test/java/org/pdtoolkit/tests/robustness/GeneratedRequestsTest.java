@@ -234,7 +234,10 @@ class GeneratedRequestsTest {
                                     "")
                             .body();
             if (!(JsonTree.parse(Bytes.utf8(body)) instanceof Map<?, ?> failures
-                    && failures.values().stream().allMatch(List.of()::equals))) {
+                    && List.of().equals(failures.get("internal_errors"))
+                    && List.of().equals(failures.get("invalid_records"))
+                    && failures.get("log") instanceof Map<?, ?> logHealth
+                    && String.valueOf(logHealth.get("dropped_lines")).equals("0"))) {
                 results.found("failures of " + node.name(), Results.abbreviated(body, 2_000));
             }
         }
