@@ -2,10 +2,10 @@ package org.pdtoolkit.tests.bench.soak;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.pdtoolkit.tools.simulator.StoreSimulator;
 import org.pdtoolkit.wire.pdpb.Region;
 import org.pdtoolkit.wire.pdpb.ScanRegionsRequest;
@@ -28,15 +28,16 @@ final class RegionCheck {
             throws InterruptedException {
         stores.ignoreCommands(true);
         Thread.sleep(SETTLE_MILLIS);
-        cluster.retry(
-                "agreement between PD's regions and the stores'",
-                () -> {
-                    Optional<String> difference = difference(stores.regions(), scan(cluster));
-                    if (difference.isPresent()) {
-                        throw new IOException(difference.get());
-                    }
-                });
+        awaitAgreement(cluster, stores::regions, () -> scan(cluster));
         stores.ignoreCommands(false);
+    }
+
+    /** A difference is not a failed call: PD lags behind the stores until a heartbeat arrives. */
+    static void awaitAgreement(
+            SoakCluster cluster, Supplier<List<Region>> ofStores, Supplier<List<Region>> ofPd) {
+        cluster.awaitNoObstacle(
+                "agreement between PD's regions and the stores'",
+                () -> difference(ofStores.get(), ofPd.get()));
     }
 
     /** Retries each page by itself, because on a busy machine a scan outlasts a leader. */

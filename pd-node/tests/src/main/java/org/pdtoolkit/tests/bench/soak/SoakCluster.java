@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.pdtoolkit.tests.process.DelayProxy;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.PdEndpoints;
@@ -219,22 +221,32 @@ final class SoakCluster implements AutoCloseable {
         void run() throws IOException;
     }
 
-    /** Repeats the calls until they succeed. */
+    /** Repeats the calls until they succeed. Each failure counts as a failed call. */
     void retry(String what, Calls calls) {
+        awaitNoObstacle(
+                what,
+                () -> {
+                    long start = System.nanoTime();
+                    try {
+                        calls.run();
+                        return Optional.empty();
+                    } catch (IOException | StatusRuntimeException e) {
+                        failures.onFailure(what, start, e.toString());
+                        return Optional.of(e.toString());
+                    }
+                });
+    }
+
+    /** Polls until no obstacle is described. The error after a timeout has the last one. */
+    void awaitNoObstacle(String what, Supplier<Optional<String>> obstacle) {
         String[] last = {""};
         try {
             await(
                     what,
                     () -> {
-                        long start = System.nanoTime();
-                        try {
-                            calls.run();
-                            return true;
-                        } catch (IOException | StatusRuntimeException e) {
-                            failures.onFailure(what, start, e.toString());
-                            last[0] = "; last error: " + e.getMessage();
-                            return false;
-                        }
+                        Optional<String> found = obstacle.get();
+                        found.ifPresent(text -> last[0] = "; last error: " + text);
+                        return found.isEmpty();
                     });
         } catch (IllegalStateException e) {
             throw new IllegalStateException(e.getMessage() + last[0], e);

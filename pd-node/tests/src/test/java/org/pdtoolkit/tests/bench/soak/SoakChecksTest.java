@@ -5,10 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.wire.pdpb.Region;
 
@@ -90,6 +95,35 @@ class SoakChecksTest {
                         List.of(left, region(2, "a", "")),
                         List.of(left, region(2, "x", "")))) {
             assertTrue(RegionCheck.difference(broken, broken).orElseThrow().startsWith("gap"));
+        }
+    }
+
+    @Test
+    void waitingForAHeartbeatIsNoFailedCallButARetriedCallIsOne(@TempDir Path directory)
+            throws IOException {
+        Violations violations = new Violations(line -> {});
+        FailedCalls failures = new FailedCalls(violations);
+        failures.recovered();
+        SoakRun.Options options =
+                new SoakRun.Options(
+                        "file", false, 2, Duration.ZERO, Duration.ZERO, 1, directory, List.of());
+        List<Region> split = List.of(region(2, "", "m"), region(1, "m", ""));
+        Iterator<List<Region>> scans = List.of(List.of(region(1, "", "")), split).iterator();
+        try (SoakCluster cluster = new SoakCluster(options, failures)) {
+            RegionCheck.awaitAgreement(cluster, () -> split, scans::next);
+            assertFalse(scans.hasNext(), "the first scan was accepted");
+            assertEquals(List.of(), violations.first());
+
+            cluster.retry(
+                    "a read",
+                    () -> {
+                        if (failures.count() == 0) {
+                            throw new IOException("reset");
+                        }
+                    });
+            assertEquals(
+                    List.of("a read failed without a fault: java.io.IOException: reset"),
+                    violations.first());
         }
     }
 }
