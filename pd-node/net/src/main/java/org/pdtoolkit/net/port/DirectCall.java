@@ -178,7 +178,7 @@ final class DirectCall<Q, A> extends ServerCall<Q, A> {
                     .execute(
                             () -> {
                                 finish();
-                                transport.frames().flushSoon();
+                                context.channel().flush();
                             });
         } catch (RejectedExecutionException portClosed) {
             release();

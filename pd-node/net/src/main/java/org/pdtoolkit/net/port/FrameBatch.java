@@ -12,7 +12,6 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Writes the HTTP/2 frames of small responses into one buffer per flush. Netty's encoder needs
@@ -58,8 +57,6 @@ final class FrameBatch extends ChannelOutboundHandlerAdapter {
 
     /** Whether the encoder may owe the client a change of the HPACK table size. */
     private boolean tableSizeOwed;
-
-    private boolean flushQueued;
 
     FrameBatch(Http2ConnectionHandler http2) {
         this.http2 = http2;
@@ -124,27 +121,6 @@ final class FrameBatch extends ChannelOutboundHandlerAdapter {
             data(stream, message);
         }
         return taken;
-    }
-
-    /**
-     * Flushes the connection after the tasks that are already in the event loop's queue, so that
-     * responses from other threads share a write to the socket.
-     */
-    void flushSoon() {
-        if (flushQueued) {
-            return;
-        }
-        flushQueued = true;
-        try {
-            context.executor().execute(this::flushConnection);
-        } catch (RejectedExecutionException portClosed) {
-            flushConnection();
-        }
-    }
-
-    private void flushConnection() {
-        flushQueued = false;
-        context.channel().flush();
     }
 
     private boolean reserve(Http2Stream stream, int size) {
