@@ -119,6 +119,7 @@ record ClientListeners(NodePorts ports, LocalServices local, Optional<PdServices
                 leader.cluster(),
                 node.runtime().consensus().memberId(),
                 wiring.collect(Wiring::calls),
+                leader.leaderChange()::awaitLeader,
                 node.tls());
     }
 

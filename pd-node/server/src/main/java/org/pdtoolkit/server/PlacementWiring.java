@@ -162,6 +162,10 @@ final class PlacementWiring implements Wiring {
         return driver;
     }
 
+    LeaderChange leaderChange() {
+        return change;
+    }
+
     PdLeadership leadership() {
         return driver;
     }

@@ -2,6 +2,8 @@ package org.pdtoolkit.net.port;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /**
  * Limits the time that an event loop spends, between two polls of its sockets, on work that a pool
@@ -19,6 +21,11 @@ public final class LoopTurn {
     private long startNanos;
 
     private LoopTurn() {}
+
+    /** Returns the event loop that the calling thread runs, if any. */
+    public static Optional<Executor> currentLoop() {
+        return Optional.ofNullable(ThreadExecutorMap.currentExecutor());
+    }
 
     /**
      * Returns whether the calling thread may start a short piece of such work. This is always true

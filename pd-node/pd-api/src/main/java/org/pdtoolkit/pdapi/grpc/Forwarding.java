@@ -54,7 +54,10 @@ final class Forwarding implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         Optional<Member> leader =
-                leadership.leader().filter(member -> !member.clientUrls().isEmpty());
+                leadership
+                        .leader()
+                        .or(this::unconfirmedLeader)
+                        .filter(member -> !member.clientUrls().isEmpty());
         if (leader.isEmpty()) {
             return refuse(call, ErrorCatalogue.NOT_LEADER.status());
         }
@@ -73,6 +76,13 @@ final class Forwarding implements ServerInterceptor {
         List<String> namedFirst =
                 Stream.concat(url.stream(), leader.get().clientUrls().stream()).distinct().toList();
         return forward(call, headers, namedFirst);
+    }
+
+    /** Returns this member if it leads but does not serve; its handlers decide whether to wait. */
+    private Optional<Member> unconfirmedLeader() {
+        return leadership
+                .raftLeader()
+                .filter(member -> member.id() == memberId && leadership.promoted());
     }
 
     /**

@@ -26,12 +26,12 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
  * service with other headers needs its own class, like {@code MetaStorageService}.
  */
 public final class PdCallTable {
-    private final PdChecks checks;
+    private final CallAdmission admission;
     private final Forwarding forwarding;
     private final Map<String, ServerServiceDefinition.Builder> services = new TreeMap<>();
 
-    PdCallTable(PdChecks checks, Forwarding forwarding) {
-        this.checks = checks;
+    PdCallTable(CallAdmission admission, Forwarding forwarding) {
+        this.admission = admission;
         this.forwarding = forwarding;
     }
 
@@ -57,7 +57,7 @@ public final class PdCallTable {
             MethodDescriptor<Q, A> method,
             Access access,
             Function<Q, ? extends CompletionStage<A>> handler) {
-        return addUnary(method, access, UnaryCall.ofMessages(checks, method, access, handler));
+        return addUnary(method, access, UnaryCall.ofMessages(admission, method, access, handler));
     }
 
     /** Like {@link #unaryAsync}, for a handler that reads {@link CallSource#address}. */
@@ -65,7 +65,7 @@ public final class PdCallTable {
             MethodDescriptor<Q, A> method,
             Access access,
             Function<Q, ? extends CompletionStage<A>> handler) {
-        UnaryCall<Q, A> unary = UnaryCall.ofMessages(checks, method, access, handler);
+        UnaryCall<Q, A> unary = UnaryCall.ofMessages(admission, method, access, handler);
         return addWithAccess(
                 method, access, CallSource.recorded(ServerCalls.asyncUnaryCall(unary)));
     }
@@ -93,7 +93,7 @@ public final class PdCallTable {
                 encoded,
                 access,
                 new UnaryCall<>(
-                        checks,
+                        admission,
                         encoded,
                         access,
                         handler,
@@ -120,7 +120,7 @@ public final class PdCallTable {
                 yield add(
                         method,
                         (client, metadata) ->
-                                (checks.bootstrapped() ? forwarded : call)
+                                (admission.checks().bootstrapped() ? forwarded : call)
                                         .startCall(client, metadata));
             }
             case BOOTSTRAPPED_OR_FOLLOWER ->

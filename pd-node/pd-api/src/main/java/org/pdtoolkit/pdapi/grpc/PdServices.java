@@ -4,6 +4,8 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.placement.PdCluster;
@@ -23,6 +25,8 @@ public final class PdServices implements AutoCloseable {
      *
      * @param memberId the ID of this member
      * @param calls the handlers of all services
+     * @param confirmation what a unary call waits for while no quorum confirms this leader; see
+     *     {@link LeaderChange#awaitLeader}
      * @param tls this node's TLS files, used to connect to the leader
      */
     public PdServices(
@@ -30,10 +34,13 @@ public final class PdServices implements AutoCloseable {
             PdCluster cluster,
             long memberId,
             List<? extends PdCalls> calls,
+            Supplier<CompletableFuture<Void>> confirmation,
             Optional<TlsFiles> tls) {
         this.channels = MemberChannels.forForwarding(tls);
         this.forwarding = new Forwarding(leadership, memberId, channels);
-        PdCallTable table = new PdCallTable(new PdChecks(leadership, cluster), forwarding);
+        CallAdmission admission =
+                new CallAdmission(new PdChecks(leadership, cluster), leadership, confirmation);
+        PdCallTable table = new PdCallTable(admission, forwarding);
         calls.forEach(group -> group.addTo(table));
         this.services =
                 table.services().stream().<BindableService>map(service -> () -> service).toList();

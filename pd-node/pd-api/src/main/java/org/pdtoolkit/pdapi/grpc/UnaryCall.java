@@ -36,7 +36,7 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
 
     private static final String HEADER = "header";
 
-    private final PdChecks checks;
+    private final CallAdmission admission;
     private final Access access;
     private final Function<Q, ? extends CompletionStage<A>> handler;
     private final FieldDescriptor requestHeader;
@@ -45,12 +45,12 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
     private final Optional<Function<ResponseHeader, A>> headerOnly;
 
     UnaryCall(
-            PdChecks checks,
+            CallAdmission admission,
             MethodDescriptor<Q, A> method,
             Access access,
             Function<Q, ? extends CompletionStage<A>> handler,
             Optional<Function<ResponseHeader, A>> headerOnly) {
-        this.checks = checks;
+        this.admission = admission;
         this.access = access;
         this.handler = handler;
         this.headerOnly = headerOnly;
@@ -62,22 +62,22 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
 
     /** Returns a call whose handler returns messages, with or without a header. */
     static <Q extends Message, A extends Message> UnaryCall<Q, A> ofMessages(
-            PdChecks checks,
+            CallAdmission admission,
             MethodDescriptor<Q, A> method,
             Access access,
             Function<Q, ? extends CompletionStage<A>> handler) {
         A empty = prototype(method.getResponseMarshaller());
         FieldDescriptor field = empty.getDescriptorForType().findFieldByName(HEADER);
         if (field == null) {
-            return new UnaryCall<>(checks, method, access, handler, Optional.empty());
+            return new UnaryCall<>(admission, method, access, handler, Optional.empty());
         }
         Function<A, A> complete =
                 response ->
                         response.hasField(field)
                                 ? response
-                                : with(response, field, checks.header());
+                                : with(response, field, admission.checks().header());
         return new UnaryCall<>(
-                checks,
+                admission,
                 method,
                 access,
                 request -> handler.apply(request).thenApply(complete),
@@ -92,10 +92,7 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
     public void invoke(Q request, StreamObserver<A> client) {
         UnaryResponses.send(
                 client,
-                () -> {
-                    checks.check(access, header(request));
-                    return handler.apply(request);
-                },
+                () -> admission.run(access, header(request), request, handler),
                 failure -> fail(client, failure));
     }
 
@@ -120,7 +117,7 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
         if (failure instanceof HeaderError refused && headerOnly.isPresent()) {
             UnaryResponses.replyWithError(
                     client,
-                    headerOnly.get().apply(refused.header(checks.clusterId())),
+                    headerOnly.get().apply(refused.header(admission.checks().clusterId())),
                     refused.row());
         } else if (failure instanceof StatusRuntimeException refused) {
             client.onError(refused);

@@ -30,7 +30,8 @@ import org.pdtoolkit.wire.ErrorCatalogue;
  * and never redirects the client.
  *
  * <p>If no leader is known, a v1 request waits, because an election is usually short; a v2 request
- * fails immediately. A request that another member has forwarded is not forwarded again.
+ * fails immediately. A request that another member has forwarded is not forwarded again. Every
+ * request waits at a leader that a quorum has yet to confirm again, as after a pause.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -85,15 +86,16 @@ final class LeaderProxy {
      */
     CompletionStage<HttpReply> forward(
             HttpCall call, boolean v2, Supplier<CompletionStage<HttpReply>> local) {
-        if (call.field(Audit.REDIRECTOR).isPresent()) {
-            return done(HttpResponses.middlewareError(v2, ErrorCatalogue.REDIRECT_TO_NOT_LEADER));
-        }
         return retry.call(() -> attempt(call, v2, local))
-                .thenApply(answer -> answer.orElseGet(LeaderProxy::noLeader));
+                .thenApply(answer -> answer.orElseGet(() -> refusal(call, v2)));
     }
 
-    private static HttpReply noLeader() {
-        return HttpResponses.middlewareError(false, ErrorCatalogue.REDIRECT_NO_LEADER);
+    private static HttpReply refusal(HttpCall call, boolean v2) {
+        if (call.field(Audit.REDIRECTOR).isPresent()) {
+            return HttpResponses.middlewareError(v2, ErrorCatalogue.REDIRECT_TO_NOT_LEADER);
+        }
+        return HttpResponses.middlewareError(
+                v2, v2 ? ErrorCatalogue.LEADER_NIL : ErrorCatalogue.REDIRECT_NO_LEADER);
     }
 
     private CompletionStage<Optional<HttpReply>> attempt(
@@ -101,14 +103,17 @@ final class LeaderProxy {
         if (leadership.serving()) {
             return local.get().thenApply(Optional::of);
         }
+        if (leadership.promoted()) {
+            return Retry.again();
+        }
+        if (call.field(Audit.REDIRECTOR).isPresent()) {
+            return done(refusal(call, v2)).thenApply(Optional::of);
+        }
         List<String> urls = leadership.leader().map(client::urlsOf).orElse(List.of());
         if (!urls.isEmpty()) {
             return send(call, urls, 0).thenApply(Optional::of);
         }
-        return v2
-                ? done(HttpResponses.middlewareError(true, ErrorCatalogue.LEADER_NIL))
-                        .thenApply(Optional::of)
-                : Retry.again();
+        return v2 ? done(refusal(call, true)).thenApply(Optional::of) : Retry.again();
     }
 
     private CompletionStage<HttpReply> send(HttpCall call, List<String> urls, int next) {

@@ -40,6 +40,7 @@ class AccessTest {
     private ClientPort port;
     private ManagedChannel channel;
     private PdServices services;
+    private volatile boolean quorumConfirms;
 
     @BeforeEach
     void bootstrap() {
@@ -64,12 +65,58 @@ class AccessTest {
     }
 
     private void open(PdCalls call) {
-        services = new PdServices(placement, placement, 1, List.of(call), Optional.empty());
+        services =
+                new PdServices(
+                        placement,
+                        placement,
+                        ScriptedPlacement.member(1).id(),
+                        List.of(call),
+                        this::confirm,
+                        Optional.empty());
         port =
                 ClientPorts.open(
                         services.services(),
                         request -> CompletableFuture.completedFuture(HttpReply.empty(404)));
         channel = ClientPorts.channel(port);
+    }
+
+    /** Ends a call's wait for the leader's confirmation, on another thread as the timer does. */
+    private CompletableFuture<Void> confirm() {
+        return CompletableFuture.runAsync(
+                () -> {
+                    if (placement.fenced && quorumConfirms) {
+                        placement.bootstrapped = true;
+                        placement.serving = true;
+                    }
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            textBlock =
+                    """
+            ACCESS                   | WITHOUT_A_QUORUM
+            LEADER                   | not leader
+            BOOTSTRAPPED             | not leader
+            BOOTSTRAPPED_FIRST       | NOT_BOOTSTRAPPED
+            BOOTSTRAPPED_OR_FOLLOWER | not leader and follower handling not allowed
+            """)
+    void aLeaderThatWasPausedAnswersWhenAQuorumConfirmsIt(Access access, String refusal) {
+        open(access);
+        Metadata forwarded = new Metadata();
+        forwarded.put(Forwarding.HOST, ScriptedPlacement.member(1).clientUrls().get(0));
+        for (Metadata metadata : List.of(new Metadata(), forwarded)) {
+            placement.fenced = true;
+            placement.serving = false;
+            placement.bootstrapped = false;
+            placement.leader = Optional.empty();
+            quorumConfirms = false;
+            assertEquals(refusal, answer(CLUSTER, metadata));
+            quorumConfirms = true;
+            assertEquals("OK", answer(CLUSTER, metadata));
+        }
     }
 
     private String answer(long clusterId, Metadata metadata) {

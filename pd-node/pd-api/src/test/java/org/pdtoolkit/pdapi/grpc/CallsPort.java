@@ -39,7 +39,8 @@ public final class CallsPort implements AutoCloseable {
         this.placement = placement;
         placement.clusterId = CLUSTER;
         placement.bootstrapped = true;
-        services = new PdServices(placement, placement, 1, calls, Optional.empty());
+        services =
+                new PdServices(placement, placement, 1, calls, PdCallsOf.NO_WAIT, Optional.empty());
         List<BindableService> all = new ArrayList<>(services.services());
         all.addAll(List.of(others));
         port =

@@ -138,6 +138,7 @@ class ClusterCallsTest {
                                 new RegionCalls(
                                         checks, cluster, () -> false, queries, Runnable::run),
                                 new SplitCalls(new RegionSplits(cluster, placement, () -> false))),
+                        PdCallsOf.NO_WAIT,
                         Optional.empty());
         port =
                 ClientPorts.open(

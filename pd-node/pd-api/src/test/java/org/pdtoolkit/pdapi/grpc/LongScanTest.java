@@ -115,7 +115,12 @@ class LongScanTest {
                         new MemberChannels(Optional.empty())::to);
         services =
                 new PdServices(
-                        placement, placement, 1, List.of(regions, timestamps), Optional.empty());
+                        placement,
+                        placement,
+                        1,
+                        List.of(regions, timestamps),
+                        PdCallsOf.NO_WAIT,
+                        Optional.empty());
         Set<String> direct =
                 fastPath ? Set.of("pdpb.PD/ScanRegions", "pdpb.PD/BatchScanRegions") : Set.of();
         PortServices content =

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.pdapi.grpc.member.IdCalls;
@@ -19,6 +20,10 @@ import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
  * timestamps).
  */
 public final class PdCallsOf {
+    /** Makes a leader that does not serve refuse calls at once. */
+    public static final Supplier<CompletableFuture<Void>> NO_WAIT =
+            () -> CompletableFuture.completedFuture(null);
+
     private PdCallsOf() {}
 
     public static PdServices services(
@@ -61,6 +66,7 @@ public final class PdCallsOf {
                                 placement,
                                 () -> 3,
                                 store -> CompletableFuture.completedFuture(null))),
+                change::awaitLeader,
                 Optional.empty());
     }
 }

@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
@@ -174,6 +177,31 @@ class HttpApiTest {
                         .body());
         assertEquals(List.of("priority pd2 -7"), cluster.placement("pd1").calls);
         assertEquals(List.of(), cluster.placement("pd2").calls);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "pd1, /pd/api/v1/leader",
+        "pd2, /pd/api/v1/leader",
+        "pd1, /pd/api/v2/nosuch",
+        "pd2, /pd/api/v2/nosuch"
+    })
+    void aLeaderThatWasPausedAnswersWhenAQuorumConfirmsIt(String node, String target)
+            throws IOException {
+        RawHttp.Response usual = get(node, target);
+        ScriptedPlacement leader = cluster.placement("pd1");
+        leader.fenced = true;
+        leader.serving = false;
+        leader.leader = Optional.empty();
+        CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS)
+                .execute(
+                        () -> {
+                            leader.leader = cluster.placement("pd2").leader;
+                            leader.serving = true;
+                        });
+        RawHttp.Response answer = get(node, target);
+        assertEquals(usual.status(), answer.status());
+        assertEquals(usual.body(), answer.body());
     }
 
     @Test

@@ -41,7 +41,15 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
             PlacementDriver driver, long memberId, List<PdCalls> calls) {
         Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
         // Closing affects only the channels for forwarding, which no simulated client requests.
-        try (PdServices all = new PdServices(driver, driver, memberId, calls, Optional.empty())) {
+        // No call waits for the leader's confirmation, because none runs on an event loop.
+        try (PdServices all =
+                new PdServices(
+                        driver,
+                        driver,
+                        memberId,
+                        calls,
+                        CompletableFuture::new,
+                        Optional.empty())) {
             for (BindableService service : all.services()) {
                 for (ServerMethodDefinition<?, ?> method : service.bindService().getMethods()) {
                     methods.put(method.getMethodDescriptor().getFullMethodName(), method);

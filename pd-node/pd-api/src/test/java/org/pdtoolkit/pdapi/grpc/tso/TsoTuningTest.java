@@ -25,6 +25,7 @@ import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.work.AdapterTimer;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
+import org.pdtoolkit.pdapi.grpc.PdCallsOf;
 import org.pdtoolkit.pdapi.grpc.PdServices;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
@@ -85,7 +86,7 @@ class TsoTuningTest {
 
     private ClientPort open(ScriptedPlacement pd, TsoCalls calls) {
         List<BindableService> services =
-                new PdServices(pd, pd, 1, List.of(calls), Optional.empty())
+                new PdServices(pd, pd, 1, List.of(calls), PdCallsOf.NO_WAIT, Optional.empty())
                         .services().stream()
                                 .<BindableService>map(
                                         service ->
