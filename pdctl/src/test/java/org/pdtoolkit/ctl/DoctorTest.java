@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.command.doctor.CheckDescriptions;
 
 /**
  * Injects faults into a healthy mock of an original PD, and checks that {@code doctor} reports
@@ -142,6 +143,9 @@ class DoctorTest {
         for (Object finding : (List<?>) Json.parse(cli.out())) {
             String verdict = Json.text(finding, "verdict");
             boolean ok = verdict.equals("ok");
+            assertTrue(
+                    CheckDescriptions.all().containsKey(Json.text(finding, "check")),
+                    "describe the check in CheckDescriptions: " + finding);
             assertEquals(ok, Json.text(finding, "next_step").isEmpty(), finding.toString());
             if (!ok && !UNAVAILABLE.matcher(Json.text(finding, "finding")).lookingAt()) {
                 problems.add(Json.text(finding, "check") + " " + verdict);

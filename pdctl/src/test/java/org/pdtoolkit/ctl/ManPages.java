@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.command.CommandTree;
 import org.pdtoolkit.ctl.command.HelpPage;
+import org.pdtoolkit.ctl.command.doctor.CheckDescriptions;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -83,11 +84,25 @@ public final class ManPages {
         synopses(noun);
         section("DESCRIPTION");
         describe(noun);
+        if (noun.name().equals("doctor")) {
+            checks();
+        }
         section("EXAMPLES");
         examples(noun);
         section("SEE ALSO");
         line(bold("pdctl") + "(1) for the global flags, the exit codes and the shell");
         return text.toString();
+    }
+
+    private void checks() {
+        section("CHECKS");
+        line("Each finding names its check. A check with nothing to say may be left out.");
+        CheckDescriptions.all()
+                .forEach(
+                        (name, description) -> {
+                            item(bold(name));
+                            line(escaped(description));
+                        });
     }
 
     private void head(String name, String summary) {

@@ -17,10 +17,10 @@ final class ClockChecks {
     private static final String TIMESTAMPS = "timestamps";
 
     /** The largest difference that passes, beyond the error of the measurement. */
-    private static final long SKEW_MILLIS_MAX = 1_000;
+    static final long SKEW_MILLIS_MAX = 1_000;
 
     /** Beyond this gap, the TSO no longer trusts the wall clock and hardly catches up. */
-    private static final long TSO_GAP_MILLIS_MAX = 5_000;
+    static final long TSO_GAP_MILLIS_MAX = 5_000;
 
     private final ClusterView cluster;
     private final Commands commands;

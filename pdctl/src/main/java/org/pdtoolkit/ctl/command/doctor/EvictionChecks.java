@@ -24,7 +24,7 @@ final class EvictionChecks {
     private static final String SLOW_TREND = "evict-slow-trend-scheduler";
 
     /** PD calls a store slow from this slow score, and healthy up to a score of 1. */
-    private static final long SLOW_SCORE = 80;
+    static final long SLOW_SCORE = 80;
 
     private final ClusterView cluster;
     private final StoreLiveness stores;

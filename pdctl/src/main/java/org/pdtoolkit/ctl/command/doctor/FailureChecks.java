@@ -20,10 +20,10 @@ final class FailureChecks {
      * An internal error causes a warning only if it occurred within this period. Older errors can
      * be found in the member's log.
      */
-    private static final Duration RECENT = Duration.ofHours(1);
+    static final Duration RECENT = Duration.ofHours(1);
 
     private static final String LOG = "log";
-    private static final long LOG_BLOCKED_MILLIS_MAX = 5_000;
+    static final long LOG_BLOCKED_MILLIS_MAX = 5_000;
     private static final int RECORDS_SHOWN_MAX = 10;
 
     private final ClusterView cluster;

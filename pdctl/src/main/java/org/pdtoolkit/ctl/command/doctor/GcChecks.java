@@ -24,12 +24,12 @@ final class GcChecks {
     static final String CHECK = "gc";
 
     /** The default gc-ttl of TiCDC and tidb_gc_max_wait_time of TiDB. */
-    private static final Duration LAG_MAX = Duration.ofHours(24);
+    static final Duration LAG_MAX = Duration.ofHours(24);
 
     /**
      * A transaction is reported before TiDB stops protecting it, which it does at {@link #LAG_MAX}.
      */
-    private static final Duration TRANSACTION_MAX = LAG_MAX.dividedBy(2);
+    static final Duration TRANSACTION_MAX = LAG_MAX.dividedBy(2);
 
     /** TiCDC moves its safe point once a minute, so a smaller lag is normal. */
     private static final Duration CHANGEFEED_LAG_MIN = Duration.ofMinutes(5);

@@ -18,12 +18,12 @@ final class HostChecks {
     private static final String CERTIFICATES = "certificates";
     private static final String DISK = "disk";
     private static final String FSYNC = "etcd_disk_wal_fsync_duration_seconds";
-    private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
-    private static final double SLOW_SECONDS = 0.1;
-    private static final double BLOCKED_SECONDS = 1;
+    static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
+    static final double SLOW_SECONDS = 0.1;
+    static final double BLOCKED_SECONDS = 1;
 
     /** This many slow fsyncs are tolerated, because the p99 of a new member rests on a few. */
-    private static final double OUTLIERS = 5;
+    static final double OUTLIERS = 5;
 
     private static final double MILLIS = 1_000;
 

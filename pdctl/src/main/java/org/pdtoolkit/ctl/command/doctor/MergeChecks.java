@@ -13,7 +13,7 @@ final class MergeChecks {
     static final String CHECK = "merges";
 
     /** Fewer empty regions are not reported. */
-    private static final int MANY = 50;
+    static final int MANY = 50;
 
     private static final int LISTED_MAX = 2_000;
     private static final int EXPLAINED = 10;

@@ -22,7 +22,7 @@ final class SchedulingChecks {
     private static final String SCALE_OUT = "scale-out";
 
     /** Below this many peers per minute, a store limit in effect stops a repair or a drain. */
-    private static final double RATE_MIN = 1;
+    static final double RATE_MIN = 1;
 
     private static final String DEFAULT_RATE = "15";
 

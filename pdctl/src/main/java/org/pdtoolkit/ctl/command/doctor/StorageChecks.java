@@ -23,13 +23,13 @@ final class StorageChecks {
     private static final String QUOTA = "quota";
     private static final String DATA_DIR = "data-dir";
     private static final String QUOTA_METRIC = "etcd_server_quota_backend_bytes";
-    private static final double FULL_SHARE = 0.8;
+    static final double FULL_SHARE = 0.8;
 
     // A disk is short of space if both limits are undercut: a small share of a large disk is
     // plenty for PD, and a small disk may be mostly empty.
-    private static final double LOW_BYTES = 2L << 30;
-    private static final double LOW_SHARE = 0.2;
-    private static final double CRITICAL_BYTES = 128L << 20;
+    static final double LOW_BYTES = 2L << 30;
+    static final double LOW_SHARE = 0.2;
+    static final double CRITICAL_BYTES = 128L << 20;
 
     /** Matches an alarm in etcd's status errors, or in the reason of its health endpoint. */
     private static final Pattern ALARM =

@@ -20,7 +20,7 @@ final class ToleranceChecks {
     private static final String LABELS = "labels";
 
     /** With fewer domains, one of them always holds half or more of a region's voters. */
-    private static final int DOMAINS_MIN = 3;
+    static final int DOMAINS_MIN = 3;
 
     /** The pause before a second scan, because a split leaves a hole for a moment. */
     private static final long RECHECK_MILLIS = 1_500;
