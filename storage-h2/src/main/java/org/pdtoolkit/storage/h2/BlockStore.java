@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.zip.ZipOutputStream;
+import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.RandomAccessStore;
 import org.h2.mvstore.SFChunk;
 import org.pdtoolkit.storage.StorageException;
@@ -75,7 +76,10 @@ final class BlockStore extends RandomAccessStore {
         } catch (IOException e) {
             throw failed(fuse.fail("read", file.path(), e));
         } catch (StorageException e) {
-            throw failed(e);
+            // MVStore repeats a read whose chunk has moved meanwhile, but only after its own
+            // exception. VersionedStore.translate unwraps the cause.
+            throw DataUtils.newMVStoreException(
+                    DataUtils.ERROR_READING_FAILED, "cannot read at {0}", position, failed(e));
         }
     }
 

@@ -85,6 +85,7 @@ final class H2OrderedStore implements OrderedStore {
         removeOtherGenerations();
         publish(applied);
         durableIndex = applied.index();
+        store.onRewrite(() -> publish(image.applied()));
     }
 
     private static Bytes encode(AppliedState applied, long generation) {

@@ -50,6 +50,7 @@ final class VersionedStore {
     private MVStore store;
     private long writtenAtLastCheck;
     private volatile long liveBytes;
+    private Runnable onRewrite = () -> {};
 
     private VersionedStore(BlockFile file, StoreContext setup, long cacheBytes) {
         this.file = file;
@@ -111,6 +112,15 @@ final class VersionedStore {
         store.setVersionsToKeep(0);
         writtenAtLastCheck = 0;
         liveBytes = measureLive();
+    }
+
+    /**
+     * Sets the task that runs when garbage collection has given the maps new roots, before that
+     * version is saved. A reader that registers after the save must not get the old roots, because
+     * their pages may be freed.
+     */
+    void onRewrite(Runnable task) {
+        onRewrite = task;
     }
 
     Path path() {
@@ -199,6 +209,7 @@ final class VersionedStore {
     /** Compacts about {@code bytes} bytes and returns whether any chunk needed rewriting. */
     private boolean rewrite(int bytes) throws IOException {
         boolean found = store.compact(FILL_RATE, bytes);
+        onRewrite.run();
         if (found) {
             store.commit();
         }
