@@ -35,9 +35,7 @@ public final class CheckDescriptions {
                 "histories",
                 "Fails if members of another cluster or lineage respond. Warns if a"
                         + " member has refused a peer for that reason.");
-        add(
-                "ports",
-                "Fails if a member does not respond at its stored client URL.");
+        add("ports", "Fails if a member does not respond at its stored client URL.");
         add(
                 "quorum",
                 "Fails without a PD leader. Warns if a voter is down or has no contact to"
@@ -47,12 +45,8 @@ public final class CheckDescriptions {
                 "Warns of a learner, of a member that never started, and of one that is"
                         + " more than %d entries behind.",
                 MemberAssessment.LAG_ENTRIES_MAX);
-        add(
-                "priorities",
-                "Warns if a healthy voter has a higher leader priority than the leader.");
-        add(
-                "versions",
-                "Warns if the members report different versions.");
+        add("priorities", "Warns if a healthy voter has a higher leader priority than the leader.");
+        add("versions", "Warns if the members report different versions.");
     }
 
     private void hosts() {
@@ -62,9 +56,7 @@ public final class CheckDescriptions {
                         + " %d days, or if a member that requires client certificates also serves"
                         + " other hosts in plaintext.",
                 HostChecks.CERTIFICATE_NOTICE.toDays());
-        add(
-                "metrics",
-                "Warns if a member's metrics cannot be read, which other checks need.");
+        add("metrics", "Warns if a member's metrics cannot be read, which other checks need.");
         add(
                 "disk",
                 "Warns if a member's fsync p99 since its start is above %.0f ms, and"
@@ -72,9 +64,7 @@ public final class CheckDescriptions {
                 HostChecks.SLOW_SECONDS * 1_000,
                 HostChecks.BLOCKED_SECONDS,
                 HostChecks.OUTLIERS);
-        add(
-                "swap",
-                "Warns if any memory of a member is swapped out.");
+        add("swap", "Warns if any memory of a member is swapped out.");
         add(
                 "clock",
                 "Fails if the clocks of two members differ by more than %d ms, beyond the"
@@ -98,9 +88,7 @@ public final class CheckDescriptions {
                 "quota",
                 "Warns if a member uses more than %.0f%% of its storage quota.",
                 StorageChecks.FULL_SHARE * 100);
-        add(
-                "alarms",
-                "Fails if the alarm NOSPACE or CORRUPT is raised.");
+        add("alarms", "Fails if the alarm NOSPACE or CORRUPT is raised.");
         add(
                 "urls",
                 "Warns if a member's configured URLs differ from the member list, or if"
@@ -108,19 +96,13 @@ public final class CheckDescriptions {
     }
 
     private void regions() {
-        add(
-                "regions",
-                "Fails if a region has no quorum of live voters.");
+        add("regions", "Fails if a region has no quorum of live voters.");
         add(
                 "replicas",
                 "Warns of regions with a missing, down or lagging peer, or with a peer on"
                         + " a dead store.");
-        add(
-                "holes",
-                "Fails if no region covers a key range.");
-        add(
-                "ids",
-                "Fails if an id that is in use is above those that PD has reserved.");
+        add("holes", "Fails if no region covers a key range.");
+        add("ids", "Fails if an id that is in use is above those that PD has reserved.");
         add(
                 "tolerance",
                 "States which failures the regions survive. Warns if dead stores leave no"
@@ -142,9 +124,7 @@ public final class CheckDescriptions {
                 "space",
                 "Fails if a store's disk is full. Warns if its usage is above"
                         + " low-space-ratio.");
-        add(
-                "scale-in",
-                "Warns if the removal of a store is stuck or makes no progress.");
+        add("scale-in", "Warns if the removal of a store is stuck or makes no progress.");
         add(
                 "sites",
                 "Runs only with dr-auto-sync. Fails if writes stall. Warns outside the"
@@ -160,9 +140,7 @@ public final class CheckDescriptions {
                         + " of store limits below %.0f per minute, and of schedulers that are meant"
                         + " for tests.",
                 SchedulingChecks.RATE_MIN);
-        add(
-                "scale-out",
-                "Shows the progress of balancing that is not finished.");
+        add("scale-out", "Shows the progress of balancing that is not finished.");
         add(
                 "merges",
                 "Explains why %d or more regions are empty. Warns if a setting keeps them"
@@ -188,9 +166,7 @@ public final class CheckDescriptions {
                 "maintenance",
                 "Warns if a task holds the maintenance lock, or if a restore has left its"
                         + " marker.");
-        add(
-                "records",
-                "Warns of an invalid stored record, and fails if it stops scheduling.");
+        add("records", "Warns of an invalid stored record, and fails if it stops scheduling.");
         add(
                 "errors",
                 "Warns of internal errors in the last %d minutes.",
