@@ -111,7 +111,7 @@ public final class ScheduleRows {
             ROWS.add(
                     Setting.LEADER_SCHEDULE_POLICY,
                     STRING,
-                    words("count", "size"),
+                    words(Setting.LEADER_SCHEDULE_POLICY.choices()),
                     "Whether leaders are balanced by their count or by region size.");
     public static final Row<Long> REGION_SCHEDULE_LIMIT =
             ROWS.add(
@@ -204,7 +204,7 @@ public final class ScheduleRows {
             ROWS.add(
                     Setting.REGION_SCORE_FORMULA_VERSION,
                     STRING,
-                    words("v1", "v2"),
+                    words(Setting.REGION_SCORE_FORMULA_VERSION.choices()),
                     "Version of the formula for a store's region score.");
     public static final Row<Long> SCHEDULER_MAX_WAITING_OPERATOR =
             ROWS.add(
@@ -316,7 +316,7 @@ public final class ScheduleRows {
             ROWS.add(
                     Setting.STORE_LIMIT_VERSION,
                     STRING,
-                    words("v1", "v2"),
+                    words(Setting.STORE_LIMIT_VERSION.choices()),
                     "Store limit algorithm: v1 limits the peers added and removed per"
                             + " minute; v2 limits snapshot traffic.");
     public static final Row<Boolean> HALT_SCHEDULING =

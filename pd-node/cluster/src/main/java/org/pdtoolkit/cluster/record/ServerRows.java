@@ -44,7 +44,7 @@ public final class ServerRows {
             ROWS.add(
                     Setting.KEY_TYPE,
                     STRING,
-                    words("table", "raw", "txn"),
+                    words(Setting.KEY_TYPE.choices()),
                     "Encoding of region keys, which determines the boundaries that"
                             + " merges respect.");
     public static final Row<List<String>> RUNTIME_SERVICES =

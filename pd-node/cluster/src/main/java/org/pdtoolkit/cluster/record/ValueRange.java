@@ -154,7 +154,10 @@ public record ValueRange(
      * first of them.
      */
     static ValueRange words(String... allowed) {
-        List<String> words = List.of(allowed);
+        return words(List.of(allowed));
+    }
+
+    static ValueRange words(List<String> words) {
         return new ValueRange(
                 "one of " + String.join(", ", words),
                 value -> value != null && words.contains(value),

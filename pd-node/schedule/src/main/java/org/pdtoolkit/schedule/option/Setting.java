@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 public enum Setting {
     MAX_SNAPSHOT_COUNT("schedule.max-snapshot-count", COUNT, 64L),
     MAX_PENDING_PEER_COUNT("schedule.max-pending-peer-count", COUNT, 64L),
-    MAX_MERGE_REGION_SIZE("schedule.max-merge-region-size", COUNT, 54L),
+    MAX_MERGE_REGION_SIZE("schedule.max-merge-region-size", Unit.MIB, 54L),
     /**
      * The maximum number of keys in a region that may be merged. 0 means {@code
      * max-merge-region-size} times 10,000.
@@ -35,7 +35,7 @@ public enum Setting {
     MAX_STORE_DOWN_TIME("schedule.max-store-down-time", DURATION, 1_800_000L),
     MAX_STORE_PREPARING_TIME("schedule.max-store-preparing-time", DURATION, 172_800_000L),
     LEADER_SCHEDULE_LIMIT("schedule.leader-schedule-limit", COUNT, 4L),
-    LEADER_SCHEDULE_POLICY("schedule.leader-schedule-policy", TEXT, "count"),
+    LEADER_SCHEDULE_POLICY("schedule.leader-schedule-policy", List.of("count", "size"), "count"),
     REGION_SCHEDULE_LIMIT("schedule.region-schedule-limit", COUNT, 2048L),
     WITNESS_SCHEDULE_LIMIT("schedule.witness-schedule-limit", COUNT, 4L),
     REPLICA_SCHEDULE_LIMIT("schedule.replica-schedule-limit", COUNT, 64L),
@@ -50,7 +50,8 @@ public enum Setting {
     TOLERANT_SIZE_RATIO("schedule.tolerant-size-ratio", RATIO, 0.0),
     LOW_SPACE_RATIO("schedule.low-space-ratio", RATIO, 0.8),
     HIGH_SPACE_RATIO("schedule.high-space-ratio", RATIO, 0.7),
-    REGION_SCORE_FORMULA_VERSION("schedule.region-score-formula-version", TEXT, "v2"),
+    REGION_SCORE_FORMULA_VERSION(
+            "schedule.region-score-formula-version", List.of("v1", "v2"), "v2"),
     SCHEDULER_MAX_WAITING_OPERATOR("schedule.scheduler-max-waiting-operator", COUNT, 5L),
     ENABLE_REMOVE_DOWN_REPLICA("schedule.enable-remove-down-replica", SWITCH, true),
     ENABLE_REPLACE_OFFLINE_REPLICA("schedule.enable-replace-offline-replica", SWITCH, true),
@@ -64,15 +65,15 @@ public enum Setting {
     ENABLE_HEARTBEAT_CONCURRENT_RUNNER("schedule.enable-heartbeat-concurrent-runner", SWITCH, true),
     HOT_REGIONS_WRITE_INTERVAL("schedule.hot-regions-write-interval", DURATION, 600_000L),
     HOT_REGIONS_RESERVED_DAYS("schedule.hot-regions-reserved-days", COUNT, 7L),
-    MAX_MOVABLE_HOT_PEER_SIZE("schedule.max-movable-hot-peer-size", COUNT, 512L),
+    MAX_MOVABLE_HOT_PEER_SIZE("schedule.max-movable-hot-peer-size", Unit.MIB, 512L),
     ENABLE_DIAGNOSTIC("schedule.enable-diagnostic", SWITCH, true),
     ENABLE_WITNESS("schedule.enable-witness", SWITCH, false),
     SLOW_STORE_EVICTING_AFFECTED_STORE_RATIO_THRESHOLD(
             "schedule.slow-store-evicting-affected-store-ratio-threshold", RATIO, 0.3),
-    STORE_LIMIT_VERSION("schedule.store-limit-version", TEXT, "v1"),
+    STORE_LIMIT_VERSION("schedule.store-limit-version", List.of("v1", "v2"), "v1"),
     HALT_SCHEDULING("schedule.halt-scheduling", SWITCH, false),
     PATROL_REGION_WORKER_COUNT("schedule.patrol-region-worker-count", COUNT, 1L),
-    MAX_AFFINITY_MERGE_REGION_SIZE("schedule.max-affinity-merge-region-size", COUNT, 256L),
+    MAX_AFFINITY_MERGE_REGION_SIZE("schedule.max-affinity-merge-region-size", Unit.MIB, 256L),
 
     MAX_REPLICAS("replication.max-replicas", COUNT, 3L),
     LOCATION_LABELS("replication.location-labels", WORDS, List.of()),
@@ -86,7 +87,7 @@ public enum Setting {
     ISOLATION_LEVEL("replication.isolation-level", TEXT, ""),
 
     FLOW_ROUND_BY_DIGIT("pd-server.flow-round-by-digit", COUNT, 3L),
-    KEY_TYPE("pd-server.key-type", TEXT, "table"),
+    KEY_TYPE("pd-server.key-type", List.of("table", "raw", "txn"), "table"),
     MAX_GAP_RESET_TS("pd-server.max-gap-reset-ts", DURATION, 86_400_000L),
     MIN_RESOLVED_TS_PERSISTENCE_INTERVAL(
             "pd-server.min-resolved-ts-persistence-interval", DURATION, 1_000L),
@@ -113,6 +114,12 @@ public enum Setting {
         WORDS
     }
 
+    /** The unit of a {@link Kind#COUNT}. */
+    public enum Unit {
+        NONE,
+        MIB
+    }
+
     private static final Map<String, Setting> BY_PATH =
             Arrays.stream(values())
                     .collect(Collectors.toUnmodifiableMap(Setting::path, Function.identity()));
@@ -120,11 +127,27 @@ public enum Setting {
     private final String path;
     private final Kind kind;
     private final Object defaultValue;
+    private final List<String> choices;
+    private final Unit unit;
 
-    Setting(String path, Kind kind, Object standard) {
+    Setting(String path, Kind kind, Object defaultValue) {
+        this(path, kind, defaultValue, List.of(), Unit.NONE);
+    }
+
+    Setting(String path, List<String> choices, String defaultValue) {
+        this(path, TEXT, defaultValue, choices, Unit.NONE);
+    }
+
+    Setting(String path, Unit unit, long defaultValue) {
+        this(path, COUNT, defaultValue, List.of(), unit);
+    }
+
+    Setting(String path, Kind kind, Object defaultValue, List<String> choices, Unit unit) {
         this.path = path;
         this.kind = kind;
-        this.defaultValue = standard;
+        this.defaultValue = defaultValue;
+        this.choices = choices;
+        this.unit = unit;
     }
 
     /** Returns {@code section.name}, or only the name for a top-level setting. */
@@ -139,6 +162,22 @@ public enum Setting {
     /** Returns the default value. */
     public Object defaultValue() {
         return defaultValue;
+    }
+
+    /** Returns the valid values, or an empty list if there is no fixed set. */
+    public List<String> choices() {
+        return choices;
+    }
+
+    public Unit unit() {
+        return unit;
+    }
+
+    /** Finds a setting by its name without the section. */
+    public static Optional<Setting> named(String name) {
+        return Arrays.stream(values())
+                .filter(setting -> ("." + setting.path).endsWith("." + name))
+                .findFirst();
     }
 
     public static Optional<Setting> of(String path) {

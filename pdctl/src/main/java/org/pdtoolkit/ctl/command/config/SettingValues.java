@@ -1,11 +1,12 @@
 package org.pdtoolkit.ctl.command.config;
 
+import static org.pdtoolkit.schedule.option.Setting.named;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.Values;
@@ -13,26 +14,13 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.schedule.option.Setting.Unit;
 
 /**
  * Converts the values of {@code config set}, and says what a rejected value must look like. The
  * type of a setting is taken from its current value, so this works with every version of PD.
  */
 final class SettingValues {
-    /** The settings with a fixed set of values. PD stores any string in some of them. */
-    private static final Map<String, List<String>> CHOICES =
-            Map.of(
-                    "region-score-formula-version", List.of("v1", "v2"),
-                    "store-limit-version", List.of("v1", "v2"),
-                    "leader-schedule-policy", List.of("count", "size"),
-                    "key-type", List.of("table", "raw", "txn"));
-
-    private static final Set<String> IN_MIB =
-            Set.of(
-                    "max-merge-region-size",
-                    "max-movable-hot-peer-size",
-                    "max-affinity-merge-region-size");
-
     static final String DURATION = "(\\d+(\\.\\d+)?(ns|µs|us|ms|s|m|h))+";
 
     private SettingValues() {}
@@ -46,11 +34,16 @@ final class SettingValues {
     }
 
     static boolean isInMib(String key) {
-        return IN_MIB.contains(name(key));
+        return named(name(key)).filter(setting -> setting.unit() == Unit.MIB).isPresent();
     }
 
     static boolean hasChoices(String key) {
-        return CHOICES.containsKey(name(key));
+        return !choices(key).isEmpty();
+    }
+
+    /** Returns the valid values of a setting, if they are few. PD stores any string in some. */
+    private static List<String> choices(String key) {
+        return named(name(key)).map(setting -> setting.choices()).orElse(List.of());
     }
 
     /**
@@ -61,8 +54,8 @@ final class SettingValues {
     static Object parse(String key, String text) {
         String name = name(key);
         String word = text.strip().toLowerCase(Locale.ROOT);
-        List<String> choices = CHOICES.get(name);
-        if (choices != null && !word.isEmpty() && !choices.contains(word)) {
+        List<String> choices = choices(key);
+        if (!choices.isEmpty() && !word.isEmpty() && !choices.contains(word)) {
             String meant = ClosestMatch.to(word, choices);
             throw new CtlException(
                     ExitCode.FAILED,
@@ -77,7 +70,7 @@ final class SettingValues {
                             + " "
                             + (meant.isEmpty() ? choices.get(0) : meant));
         }
-        if (choices != null || word.equals("true") || word.equals("false")) {
+        if (!choices.isEmpty() || word.equals("true") || word.equals("false")) {
             return word;
         }
         return name.equals("location-labels")
