@@ -316,7 +316,7 @@ final class BlockFile implements AutoCloseable {
                     bytes + " bytes of data at position " + position);
         }
         ByteBuffer target = ByteBuffer.allocate(bytes);
-        long last = (until - 1) / BLOCK;
+        long last = Math.floorDiv(until - 1, BLOCK);
         for (long number = position / BLOCK; number <= last; ) {
             byte[] held = inMemoryBlock(number);
             if (held != null) {

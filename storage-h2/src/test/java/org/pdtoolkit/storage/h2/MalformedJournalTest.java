@@ -1,5 +1,6 @@
 package org.pdtoolkit.storage.h2;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.storage.StorageException;
@@ -42,6 +44,13 @@ class MalformedJournalTest {
             journal.append(batch.putLong(number).putShort(head).putShort(tail).flip());
         }
         assertThrows(StorageException.Corrupt.class, this::open);
+    }
+
+    @Test
+    void aFileThatTheJournalLeavesEmptyCanBeRead() throws IOException {
+        try (BlockFile file = open()) {
+            assertEquals(0, file.read(0, 0).remaining());
+        }
     }
 
     private BlockFile open() throws IOException {
