@@ -119,7 +119,7 @@ record ClientListeners(NodePorts ports, LocalServices local, Optional<PdServices
                 leader.cluster(),
                 node.runtime().consensus().memberId(),
                 wiring.collect(Wiring::calls),
-                leader.leaderChange()::awaitLeader,
+                leader.admission().confirmation(),
                 node.tls());
     }
 

@@ -24,7 +24,7 @@ final class MetaStorageWiring implements Wiring {
     @Override
     public List<BindableService> services() {
         MetaStorageService service =
-                new MetaStorageService(placement.leadership(), placement.cluster(), clientKv.kv());
+                new MetaStorageService(placement.admission(), placement.cluster(), clientKv.kv());
         return List.of(
                 () ->
                         ServerInterceptors.intercept(

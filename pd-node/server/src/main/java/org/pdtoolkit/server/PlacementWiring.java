@@ -20,8 +20,10 @@ import org.pdtoolkit.member.peer.LogLimiter;
 import org.pdtoolkit.member.peer.PeerTraffic;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.pdapi.grpc.CallAdmission;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.pdapi.grpc.member.IdCalls;
 import org.pdtoolkit.pdapi.grpc.member.MemberCalls;
 import org.pdtoolkit.pdapi.grpc.tso.AllocatorCalls;
@@ -162,8 +164,8 @@ final class PlacementWiring implements Wiring {
         return driver;
     }
 
-    LeaderChange leaderChange() {
-        return change;
+    CallAdmission admission() {
+        return new CallAdmission(new PdChecks(driver, driver), driver, change::awaitLeader);
     }
 
     PdLeadership leadership() {

@@ -47,7 +47,7 @@ final class ResourceGroupWiring implements Wiring {
 
     @Override
     public List<BindableService> services() {
-        return List.of(new ResourceManagerService(placement.leadership(), groups));
+        return List.of(new ResourceManagerService(placement.admission(), groups));
     }
 
     @Override

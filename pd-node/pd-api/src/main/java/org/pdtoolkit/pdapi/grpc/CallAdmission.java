@@ -2,6 +2,7 @@ package org.pdtoolkit.pdapi.grpc;
 
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -10,6 +11,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pdtoolkit.net.port.LoopTurn;
 import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 
 /**
@@ -23,7 +25,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
  *
  * @param confirmation returns a future that completes when the leader serves or the wait times out
  */
-record CallAdmission(
+public record CallAdmission(
         PdChecks checks, PdLeadership leadership, Supplier<CompletableFuture<Void>> confirmation) {
     <Q, A> CompletionStage<A> run(
             Access access,
@@ -33,12 +35,7 @@ record CallAdmission(
         try {
             checks.check(access, header);
         } catch (StatusRuntimeException | HeaderError refusal) {
-            // A large request runs on a worker, and must not outlive its memory permit.
-            Optional<Executor> loop = LoopTurn.currentLoop();
-            if (!leadership.promoted() || loop.isEmpty()) {
-                throw refusal;
-            }
-            // Return to the loop, so that a burst does not delay the timer's heartbeats.
+            Executor loop = loopToResumeOn().orElseThrow(() -> refusal);
             return confirmation
                     .get()
                     .thenComposeAsync(
@@ -46,8 +43,49 @@ record CallAdmission(
                                 checks.check(access, header);
                                 return handler.apply(request);
                             },
-                            Context.current().fixedContextExecutor(loop.get()));
+                            loop);
         }
         return handler.apply(request);
+    }
+
+    /** Runs a call of a service without PD's headers, or refuses it with "not leader". */
+    public void whenServing(StreamObserver<?> client, Runnable call) {
+        if (leadership.serving()) {
+            call.run();
+            return;
+        }
+        Optional<Executor> loop = loopToResumeOn();
+        if (loop.isEmpty()) {
+            runOrRefuse(client, call);
+            return;
+        }
+        CompletableFuture<Void> unused =
+                confirmation
+                        .get()
+                        .thenRunAsync(() -> runOrRefuse(client, call), loop.get())
+                        .exceptionally(
+                                failure -> {
+                                    client.onError(UnaryCall.internal(failure).asException());
+                                    return null;
+                                });
+    }
+
+    private void runOrRefuse(StreamObserver<?> client, Runnable call) {
+        if (leadership.serving()) {
+            call.run();
+        } else {
+            client.onError(ErrorCatalogue.NOT_LEADER.status().asRuntimeException());
+        }
+    }
+
+    /**
+     * Returns the call's event loop if the call may wait. On the timer, a burst of calls would
+     * delay the heartbeats. A large request runs on a worker, and must not outlive its memory
+     * permit.
+     */
+    private Optional<Executor> loopToResumeOn() {
+        return LoopTurn.currentLoop()
+                .filter(loop -> leadership.promoted())
+                .map(Context.current()::fixedContextExecutor);
     }
 }

@@ -49,6 +49,10 @@ public final class CallsPort implements AutoCloseable {
         channel = ClientPorts.channel(port);
     }
 
+    ManagedChannel channel() {
+        return channel;
+    }
+
     /** Makes a unary call and returns the response, or {@code CODE message} if the call fails. */
     public <Q, A> String call(MethodDescriptor<Q, A> method, String request) {
         try {

@@ -1,18 +1,24 @@
 package org.pdtoolkit.pdapi.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.pdtoolkit.pdapi.grpc.CallsPort.next;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
@@ -33,12 +39,16 @@ import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
 import org.pdtoolkit.placement.Recovery;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceGrpc;
+import org.pdtoolkit.wire.meta_storagepb.DeleteRequest;
+import org.pdtoolkit.wire.meta_storagepb.GetRequest;
 import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
+import org.pdtoolkit.wire.meta_storagepb.PutRequest;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /** Tests the GC, keyspace, global config and MetaStorage RPCs through a gRPC client. */
 class DataCallsTest {
     private volatile boolean oldClients;
+    private volatile boolean quorumConfirms;
     private static final long NOW = 1_700_000_000_000L;
 
     private final MemoryKv kv = new MemoryKv();
@@ -61,7 +71,37 @@ class DataCallsTest {
                                     () -> oldClients),
                             new KeyspaceCalls(
                                     new PdChecks(placement, placement), keyspaces, kv, kv)),
-                    new MetaStorageService(placement, placement, kv));
+                    new MetaStorageService(
+                            new CallAdmission(
+                                    new PdChecks(placement, placement), placement, this::confirm),
+                            placement,
+                            kv));
+
+    private CompletableFuture<Void> confirm() {
+        return CompletableFuture.runAsync(() -> placement.serving = quorumConfirms);
+    }
+
+    @Test
+    void aLeaderThatWasPausedServesTheMetaStorageWhenAQuorumConfirmsIt() {
+        MetaStorageGrpc.MetaStorageBlockingStub meta =
+                MetaStorageGrpc.newBlockingStub(port.channel());
+        ByteString key = ByteString.copyFromUtf8("key");
+        List<Supplier<Object>> calls =
+                List.of(
+                        () -> meta.put(PutRequest.newBuilder().setKey(key).build()),
+                        () -> meta.get(GetRequest.newBuilder().setKey(key).build()),
+                        () -> meta.delete(DeleteRequest.newBuilder().setKey(key).build()));
+        placement.fenced = true;
+        for (Supplier<Object> call : calls) {
+            placement.serving = false;
+            quorumConfirms = false;
+            assertEquals(
+                    "UNAVAILABLE: not leader",
+                    assertThrows(StatusRuntimeException.class, call::get).getMessage());
+            quorumConfirms = true;
+            assertFalse(call.get().toString().contains("error"));
+        }
+    }
 
     /** Lets every call through. {@code ApiGuardsTest} covers authentication on a real node. */
     private static final class NoAuthentication implements ServerInterceptor {

@@ -75,7 +75,9 @@ class PdServiceTest {
         List<BindableService> services =
                 new ArrayList<>(
                         PdCallsOf.services(placement, 1, timer, new TsoCounters()).services());
-        services.add(new MetaStorageService(placement, placement, kv));
+        CallAdmission admission =
+                new CallAdmission(new PdChecks(placement, placement), placement, PdCallsOf.NO_WAIT);
+        services.add(new MetaStorageService(admission, placement, kv));
         services.add(new HealthStatusManager().getHealthService());
         port =
                 ClientPorts.open(

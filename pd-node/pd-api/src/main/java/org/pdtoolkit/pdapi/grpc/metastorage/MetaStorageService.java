@@ -17,10 +17,10 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.net.errors.KvErrorMapping;
 import org.pdtoolkit.net.grpc.UnaryResponses;
+import org.pdtoolkit.pdapi.grpc.CallAdmission;
 import org.pdtoolkit.pdapi.grpc.KeyWatch;
 import org.pdtoolkit.pdapi.grpc.UnaryCall;
 import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.wire.DataErrors;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.meta_storagepb.DeleteRequest;
@@ -49,22 +49,22 @@ import org.pdtoolkit.wire.meta_storagepb.WatchResponse;
  * operation.
  */
 public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBase {
-    private final PdLeadership leadership;
+    private final CallAdmission admission;
     private final PdCluster cluster;
     private final ReplicatedKv kv;
 
-    public MetaStorageService(PdLeadership leadership, PdCluster cluster, ReplicatedKv kv) {
-        this.leadership = leadership;
+    public MetaStorageService(CallAdmission admission, PdCluster cluster, ReplicatedKv kv) {
+        this.admission = admission;
         this.cluster = cluster;
         this.kv = kv;
     }
 
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> client) {
-        if (!leadership.serving()) {
-            client.onError(ErrorCatalogue.NOT_LEADER.status().asRuntimeException());
-            return;
-        }
+        admission.whenServing(client, () -> serveGet(request, client));
+    }
+
+    private void serveGet(GetRequest request, StreamObserver<GetResponse> client) {
         if (request.getKey().isEmpty()) {
             UnaryResponses.replyWithError(
                     client,
@@ -101,10 +101,10 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> client) {
-        if (!leadership.serving()) {
-            client.onError(ErrorCatalogue.NOT_LEADER.status().asRuntimeException());
-            return;
-        }
+        admission.whenServing(client, () -> servePut(request, client));
+    }
+
+    private void servePut(PutRequest request, StreamObserver<PutResponse> client) {
         Bytes key = bytes(request.getKey());
         Bytes value = bytes(request.getValue());
         kv.put(new Op.Put(key, value, request.getLease(), request.getPrevKv(), false, false))
@@ -122,10 +122,10 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<DeleteResponse> client) {
-        if (!leadership.serving()) {
-            client.onError(ErrorCatalogue.NOT_LEADER.status().asRuntimeException());
-            return;
-        }
+        admission.whenServing(client, () -> serveDelete(request, client));
+    }
+
+    private void serveDelete(DeleteRequest request, StreamObserver<DeleteResponse> client) {
         kv.delete(new Op.Delete(KeyRange.single(bytes(request.getKey())), request.getPrevKv()))
                 .whenComplete(
                         (deleted, failure) ->
@@ -142,7 +142,7 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
     /** Opens a watch. It survives a leader change, because every member has the same data. */
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchResponse> client) {
-        if (!leadership.serving()) {
+        if (!admission.leadership().promoted()) {
             client.onError(ErrorCatalogue.NOT_LEADER.status().asRuntimeException());
             return;
         }

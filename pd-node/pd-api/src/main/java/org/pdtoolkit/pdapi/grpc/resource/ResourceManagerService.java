@@ -11,8 +11,8 @@ import org.pdtoolkit.cluster.resource.ResourceGroups;
 import org.pdtoolkit.cluster.resource.TokenService;
 import org.pdtoolkit.net.grpc.UnaryResponses;
 import org.pdtoolkit.pdapi.errors.PlacementErrorRows;
+import org.pdtoolkit.pdapi.grpc.CallAdmission;
 import org.pdtoolkit.pdapi.grpc.UnaryCall;
-import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ErrorCatalogue;
@@ -40,12 +40,12 @@ import org.pdtoolkit.wire.resource_manager.TokenBucketsResponse;
 public final class ResourceManagerService extends ResourceManagerGrpc.ResourceManagerImplBase {
     private static final String DONE = "Success!";
 
-    private final PdLeadership leadership;
+    private final CallAdmission admission;
     private final ResourceGroups groups;
     private final TokenService tokens;
 
-    public ResourceManagerService(PdLeadership leadership, ResourceGroups groups) {
-        this.leadership = leadership;
+    public ResourceManagerService(CallAdmission admission, ResourceGroups groups) {
+        this.admission = admission;
         this.groups = groups;
         this.tokens = new TokenService(groups);
     }
@@ -162,19 +162,17 @@ public final class ResourceManagerService extends ResourceManagerGrpc.ResourceMa
     }
 
     private void requireLeader() {
-        if (!leadership.serving()) {
+        if (!admission.leadership().serving()) {
             throw ErrorCatalogue.NOT_LEADER.status().asRuntimeException();
         }
     }
 
     private <T> void answer(StreamObserver<T> client, Supplier<CompletionStage<T>> call) {
-        UnaryResponses.send(
+        admission.whenServing(
                 client,
-                () -> {
-                    requireLeader();
-                    return call.get();
-                },
-                failure -> client.onError(status(failure)));
+                () ->
+                        UnaryResponses.send(
+                                client, call, failure -> client.onError(status(failure))));
     }
 
     private static StatusRuntimeException status(Throwable failure) {
