@@ -134,17 +134,15 @@ public final class ConfigSchema {
             key("force-new-cluster", ConfigType.bool(), Group.CLUSTER)
                     .defaults("false")
                     .doc(
-                            "Restart as a one-member cluster after a permanent loss of"
-                                    + " quorum. Stop all other members first; 'pdctl recover'"
-                                    + " lists the steps. Keeps this member's data. Writes that it"
-                                    + " never received are lost. So that nothing is issued twice,"
-                                    + " ids and revisions jump to 16-digit values, and timestamps"
-                                    + " continue 10 minutes ahead of the clock. Watches end with"
-                                    + " a compaction error, and the GC safe point is withheld"
-                                    + " from the stores until GC has advanced it. Takes effect"
+                            "Restart as a one-member cluster after a permanent loss of quorum."
+                                    + " Stop all other members first. Keeps this member's data;"
+                                    + " writes that it never received are lost. Ids and revisions"
+                                    + " jump to 16-digit values, timestamps continue 10 minutes"
+                                    + " ahead of the clock, watches end, and the GC safe point is"
+                                    + " withheld from the stores until GC advances it. Takes effect"
                                     + " only once: later starts ignore the option while"
-                                    + " force-new-cluster.done exists in the data directory. To"
-                                    + " use it again, delete that file or start once without the"
+                                    + " force-new-cluster.done exists in the data directory. To use"
+                                    + " it again, delete that file or start once without the"
                                     + " option.")
                     .register(LIST::add);
 
@@ -181,13 +179,12 @@ public final class ConfigSchema {
             key("announced-version", ConfigType.semanticVersion(), Group.CLUSTER)
                     .defaults(Version.PD_DEFAULT)
                     .doc(
-                            "PD version that this member reports to clients. TiDB"
-                                    + " Lightning rejects a PD whose major version is above its"
-                                    + " own. The version also selects the labels of"
-                                    + " pd_cluster_status and pd_scheduler_balance_direction, to"
-                                    + " suit the dashboards of that release. Use the same value"
-                                    + " on all members. With the default, a cluster that has"
-                                    + " moved from a release of pd-server reports that release.")
+                            "PD version that this member reports to clients. TiDB Lightning"
+                                    + " rejects a PD whose major version is above its own. Also"
+                                    + " selects the labels of two metrics, for that release's"
+                                    + " dashboards. Use the same value on all members. With the"
+                                    + " default, a cluster that has moved from a release of"
+                                    + " pd-server reports that release.")
                     .register(LIST::add);
 
     // ---- Discovery

@@ -119,7 +119,8 @@ public final class CheckDescriptions {
         add(
                 "stores",
                 "Fails if a store is unregistered or sends no heartbeats. Warns if such a"
-                        + " store is in maintenance, or if a store is catching up after a restart.");
+                        + " store is in maintenance, or if a store is catching up after a"
+                        + " restart.");
         add(
                 "space",
                 "Fails if a store's disk is full. Warns if its usage is above"
@@ -128,7 +129,8 @@ public final class CheckDescriptions {
         add(
                 "sites",
                 "Runs only with dr-auto-sync. Fails if writes stall. Warns outside the"
-                        + " state sync, and of labels, rules and regions that do not fit two sites.");
+                        + " state sync, and of labels, rules and regions that do not fit two"
+                        + " sites.");
         add(
                 "evictions",
                 "Warns of stores in maintenance, of schedulers that keep leaders off a"
@@ -153,9 +155,9 @@ public final class CheckDescriptions {
                 "gc",
                 "Warns if GC is more than %d hours behind and does not keep pace, or if a"
                         + " transaction has held it back for %d hours. Warns of a changefeed or"
-                        + " paused log backup that has used a quarter of the time in which it can be"
-                        + " resumed, of TiCDC's safe point from before a move or restore, and of a"
-                        + " GC hold.",
+                        + " paused log backup that has used a quarter of the time in which it can"
+                        + " be resumed, of TiCDC's safe point from before a move or restore,"
+                        + " and of a GC hold.",
                 GcChecks.LAG_MAX.toHours(),
                 GcChecks.TRANSACTION_MAX.toHours());
         add(
