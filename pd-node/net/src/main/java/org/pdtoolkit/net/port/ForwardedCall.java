@@ -123,8 +123,7 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
     @Override
     public void onClose(Status status, Metadata trailers) {
         window.close();
-        if (!call.isCancelled()) {
-            call.close(refused ? ClientMemory.BUFFERS.refusal() : status, trailers);
-        }
+        // Also close a cancelled call: gRPC keeps the buffer of a unary response until then.
+        call.close(refused ? ClientMemory.BUFFERS.refusal() : status, trailers);
     }
 }

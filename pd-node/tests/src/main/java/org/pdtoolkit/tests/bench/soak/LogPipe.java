@@ -6,8 +6,11 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Makes a member's output a named pipe whose reader can stall, as a journal or a container's log
@@ -90,6 +93,16 @@ final class LogPipe implements AutoCloseable {
     synchronized void resume() {
         stalled = false;
         notifyAll();
+    }
+
+    /** Returns Netty's reports of leaked buffers in the part of the log that has been read. */
+    List<String> leaks() {
+        try (Stream<String> lines =
+                Files.lines(Path.of(path + ".txt"), StandardCharsets.ISO_8859_1)) {
+            return lines.filter(line -> line.contains("logger=ResourceLeakDetector")).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

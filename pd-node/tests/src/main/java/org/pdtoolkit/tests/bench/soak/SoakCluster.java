@@ -292,6 +292,10 @@ final class SoakCluster implements AutoCloseable {
         logs.forEach(LogPipe::resume);
     }
 
+    List<String> leaks() {
+        return logs.stream().flatMap(log -> log.leaks().stream()).toList();
+    }
+
     void mendLinks() {
         proxies.values().forEach(proxy -> proxy.breakConnections(greeting -> false));
     }

@@ -97,6 +97,7 @@ final class SoakRun implements AutoCloseable {
             cluster.retry("read of the settings", settings::verifyAll);
             checkRegions();
             requireAlive();
+            cluster.leaks().forEach(line -> violations.add("a member leaked a buffer: " + line));
         } catch (RuntimeException e) {
             violations.add("the run cannot continue: " + e);
         }
