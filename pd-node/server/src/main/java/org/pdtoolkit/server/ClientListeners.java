@@ -115,11 +115,9 @@ record ClientListeners(NodePorts ports, LocalServices local, Optional<PdServices
     private static PdServices pdServices(
             NodeContext node, NodeWiring wiring, PlacementWiring leader) {
         return new PdServices(
-                leader.leadership(),
-                leader.cluster(),
+                leader.admission(),
                 node.runtime().consensus().memberId(),
                 wiring.collect(Wiring::calls),
-                leader.admission().confirmation(),
                 node.tls());
     }
 

@@ -23,7 +23,6 @@ import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.CallAdmission;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
-import org.pdtoolkit.pdapi.grpc.PdChecks;
 import org.pdtoolkit.pdapi.grpc.member.IdCalls;
 import org.pdtoolkit.pdapi.grpc.member.MemberCalls;
 import org.pdtoolkit.pdapi.grpc.tso.AllocatorCalls;
@@ -165,7 +164,7 @@ final class PlacementWiring implements Wiring {
     }
 
     CallAdmission admission() {
-        return new CallAdmission(new PdChecks(driver, driver), driver, change::awaitLeader);
+        return CallAdmission.of(driver, driver, change::awaitLeader);
     }
 
     PdLeadership leadership() {

@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.AuthChange;
 import org.pdtoolkit.kv.AuthView;
@@ -40,6 +42,8 @@ import org.pdtoolkit.raft.ConfChange;
  * <p>Futures complete on the apply thread, or on the timer thread after a timeout.
  */
 public final class KvService implements EtcdKv {
+    private static final Logger LOG = LogManager.getLogger(KvService.class);
+
     /**
      * Client writes are rejected when more committed entries than this are unapplied, as in etcd.
      */
@@ -430,7 +434,16 @@ public final class KvService implements EtcdKv {
     private <T> T readNow(Op op, Supplier<T> read) {
         AuthView before = machine.auth();
         requireAccess(access -> access.require(op));
-        T result = read.get();
+        T result;
+        try {
+            result = read.get();
+        } catch (KvException refusal) {
+            throw refusal;
+        } catch (RuntimeException e) {
+            // The callers report only that the request failed.
+            LOG.error("cannot read from the storage backend", e);
+            throw e;
+        }
         if (client != null && before.enabled() && machine.auth().revision() != before.revision()) {
             throw new KvException(KvError.AUTH_OLD_REVISION);
         }

@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pdtoolkit.net.port.LoopTurn;
+import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
@@ -27,6 +28,17 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
  */
 public record CallAdmission(
         PdChecks checks, PdLeadership leadership, Supplier<CompletableFuture<Void>> confirmation) {
+    public static CallAdmission of(
+            PdLeadership leadership,
+            PdCluster cluster,
+            Supplier<CompletableFuture<Void>> confirmation) {
+        return new CallAdmission(new PdChecks(leadership, cluster), leadership, confirmation);
+    }
+
+    /**
+     * Checks a refused call once more, even if the leader serves by now: the quorum may have
+     * confirmed it just after the first check.
+     */
     <Q, A> CompletionStage<A> run(
             Access access,
             RequestHeader header,

@@ -4,12 +4,8 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.tls.TlsFiles;
-import org.pdtoolkit.placement.PdCluster;
-import org.pdtoolkit.placement.PdLeadership;
 
 /** Builds PD's gRPC services for the client port, including forwarding to the leader. */
 public final class PdServices implements AutoCloseable {
@@ -25,21 +21,15 @@ public final class PdServices implements AutoCloseable {
      *
      * @param memberId the ID of this member
      * @param calls the handlers of all services
-     * @param confirmation what a unary call waits for while no quorum confirms this leader; see
-     *     {@link LeaderChange#awaitLeader}
      * @param tls this node's TLS files, used to connect to the leader
      */
     public PdServices(
-            PdLeadership leadership,
-            PdCluster cluster,
+            CallAdmission admission,
             long memberId,
             List<? extends PdCalls> calls,
-            Supplier<CompletableFuture<Void>> confirmation,
             Optional<TlsFiles> tls) {
         this.channels = MemberChannels.forForwarding(tls);
-        this.forwarding = new Forwarding(leadership, memberId, channels);
-        CallAdmission admission =
-                new CallAdmission(new PdChecks(leadership, cluster), leadership, confirmation);
+        this.forwarding = new Forwarding(admission.leadership(), memberId, channels);
         PdCallTable table = new PdCallTable(admission, forwarding);
         calls.forEach(group -> group.addTo(table));
         this.services =

@@ -67,11 +67,9 @@ class AccessTest {
     private void open(PdCalls call) {
         services =
                 new PdServices(
-                        placement,
-                        placement,
+                        CallAdmission.of(placement, placement, this::confirm),
                         ScriptedPlacement.member(1).id(),
                         List.of(call),
-                        this::confirm,
                         Optional.empty());
         port =
                 ClientPorts.open(

@@ -40,7 +40,11 @@ public final class CallsPort implements AutoCloseable {
         placement.clusterId = CLUSTER;
         placement.bootstrapped = true;
         services =
-                new PdServices(placement, placement, 1, calls, PdCallsOf.NO_WAIT, Optional.empty());
+                new PdServices(
+                        CallAdmission.of(placement, placement, PdCallsOf.NO_WAIT),
+                        1,
+                        calls,
+                        Optional.empty());
         List<BindableService> all = new ArrayList<>(services.services());
         all.addAll(List.of(others));
         port =

@@ -118,8 +118,7 @@ class ClusterCallsTest {
                 new ReplicationMode(cluster, placement, new ReplicationRecords(), () -> 1);
         services =
                 new PdServices(
-                        placement,
-                        placement,
+                        CallAdmission.of(placement, placement, PdCallsOf.NO_WAIT),
                         1,
                         List.of(
                                 new StoreCalls(
@@ -138,7 +137,6 @@ class ClusterCallsTest {
                                 new RegionCalls(
                                         checks, cluster, () -> false, queries, Runnable::run),
                                 new SplitCalls(new RegionSplits(cluster, placement, () -> false))),
-                        PdCallsOf.NO_WAIT,
                         Optional.empty());
         port =
                 ClientPorts.open(

@@ -72,10 +72,7 @@ class DataCallsTest {
                             new KeyspaceCalls(
                                     new PdChecks(placement, placement), keyspaces, kv, kv)),
                     new MetaStorageService(
-                            new CallAdmission(
-                                    new PdChecks(placement, placement), placement, this::confirm),
-                            placement,
-                            kv));
+                            CallAdmission.of(placement, placement, this::confirm), placement, kv));
 
     private CompletableFuture<Void> confirm() {
         return CompletableFuture.runAsync(() -> placement.serving = quorumConfirms);

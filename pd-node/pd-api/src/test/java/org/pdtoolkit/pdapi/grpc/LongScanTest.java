@@ -115,11 +115,9 @@ class LongScanTest {
                         new MemberChannels(Optional.empty())::to);
         services =
                 new PdServices(
-                        placement,
-                        placement,
+                        CallAdmission.of(placement, placement, PdCallsOf.NO_WAIT),
                         1,
                         List.of(regions, timestamps),
-                        PdCallsOf.NO_WAIT,
                         Optional.empty());
         Set<String> direct =
                 fastPath ? Set.of("pdpb.PD/ScanRegions", "pdpb.PD/BatchScanRegions") : Set.of();

@@ -46,8 +46,7 @@ public final class PdCallsOf {
             TsoCounters counters,
             LeaderChange change) {
         return new PdServices(
-                placement,
-                placement,
+                CallAdmission.of(placement, placement, change::awaitLeader),
                 memberId,
                 List.of(
                         new MemberCalls(placement, placement, change),
@@ -66,7 +65,6 @@ public final class PdCallsOf {
                                 placement,
                                 () -> 3,
                                 store -> CompletableFuture.completedFuture(null))),
-                change::awaitLeader,
                 Optional.empty());
     }
 }

@@ -75,8 +75,7 @@ class PdServiceTest {
         List<BindableService> services =
                 new ArrayList<>(
                         PdCallsOf.services(placement, 1, timer, new TsoCounters()).services());
-        CallAdmission admission =
-                new CallAdmission(new PdChecks(placement, placement), placement, PdCallsOf.NO_WAIT);
+        CallAdmission admission = CallAdmission.of(placement, placement, PdCallsOf.NO_WAIT);
         services.add(new MetaStorageService(admission, placement, kv));
         services.add(new HealthStatusManager().getHealthService());
         port =

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.pdtoolkit.pdapi.grpc.CallAdmission;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.PdServices;
 import org.pdtoolkit.placement.driver.PlacementDriver;
@@ -44,11 +45,9 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
         // No call waits for the leader's confirmation, because none runs on an event loop.
         try (PdServices all =
                 new PdServices(
-                        driver,
-                        driver,
+                        CallAdmission.of(driver, driver, CompletableFuture::new),
                         memberId,
                         calls,
-                        CompletableFuture::new,
                         Optional.empty())) {
             for (BindableService service : all.services()) {
                 for (ServerMethodDefinition<?, ?> method : service.bindService().getMethods()) {

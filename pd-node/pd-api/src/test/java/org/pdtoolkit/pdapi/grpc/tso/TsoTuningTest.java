@@ -24,6 +24,7 @@ import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.work.AdapterTimer;
+import org.pdtoolkit.pdapi.grpc.CallAdmission;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
 import org.pdtoolkit.pdapi.grpc.PdCallsOf;
 import org.pdtoolkit.pdapi.grpc.PdServices;
@@ -86,7 +87,11 @@ class TsoTuningTest {
 
     private ClientPort open(ScriptedPlacement pd, TsoCalls calls) {
         List<BindableService> services =
-                new PdServices(pd, pd, 1, List.of(calls), PdCallsOf.NO_WAIT, Optional.empty())
+                new PdServices(
+                                CallAdmission.of(pd, pd, PdCallsOf.NO_WAIT),
+                                1,
+                                List.of(calls),
+                                Optional.empty())
                         .services().stream()
                                 .<BindableService>map(
                                         service ->

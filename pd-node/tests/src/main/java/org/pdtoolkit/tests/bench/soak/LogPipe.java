@@ -25,11 +25,13 @@ final class LogPipe implements AutoCloseable {
     private static final int END = 1;
 
     private final Path path;
+    private final Path copy;
     private final RandomAccessFile pipe;
     private boolean stalled;
 
     LogPipe(Path path) throws IOException {
         this.path = path;
+        copy = Path.of(path + ".txt");
         Files.createDirectories(path.getParent());
         if (new ProcessBuilder("mkfifo", path.toString()).start().onExit().join().exitValue()
                 != 0) {
@@ -49,7 +51,7 @@ final class LogPipe implements AutoCloseable {
     private void copy() {
         byte[] bytes = new byte[8_192];
         try (RandomAccessFile in = pipe;
-                OutputStream out = new FileOutputStream(path + ".txt")) {
+                OutputStream out = new FileOutputStream(copy.toFile())) {
             for (boolean ended = false; !ended; ) {
                 awaitResume();
                 int read = in.read(bytes);
@@ -97,8 +99,7 @@ final class LogPipe implements AutoCloseable {
 
     /** Returns Netty's reports of leaked buffers in the part of the log that has been read. */
     List<String> leaks() {
-        try (Stream<String> lines =
-                Files.lines(Path.of(path + ".txt"), StandardCharsets.ISO_8859_1)) {
+        try (Stream<String> lines = Files.lines(copy, StandardCharsets.ISO_8859_1)) {
             return lines.filter(line -> line.contains("logger=ResourceLeakDetector")).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
