@@ -26,6 +26,7 @@ import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.keyspace.KeyspaceRecords;
 import org.pdtoolkit.cluster.keyspace.Keyspaces;
+import org.pdtoolkit.cluster.resource.ResourceGroups;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
@@ -36,7 +37,9 @@ import org.pdtoolkit.pdapi.grpc.keyspace.KeyspaceCalls;
 import org.pdtoolkit.pdapi.grpc.metastorage.AuthenticatedKv;
 import org.pdtoolkit.pdapi.grpc.metastorage.GlobalConfigCalls;
 import org.pdtoolkit.pdapi.grpc.metastorage.MetaStorageService;
+import org.pdtoolkit.pdapi.grpc.resource.ResourceManagerService;
 import org.pdtoolkit.placement.Recovery;
+import org.pdtoolkit.placement.election.LeaderWriter;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceGrpc;
 import org.pdtoolkit.wire.meta_storagepb.DeleteRequest;
@@ -44,6 +47,8 @@ import org.pdtoolkit.wire.meta_storagepb.GetRequest;
 import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
 import org.pdtoolkit.wire.meta_storagepb.PutRequest;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.resource_manager.ListResourceGroupsRequest;
+import org.pdtoolkit.wire.resource_manager.ResourceManagerGrpc;
 
 /** Tests the GC, keyspace, global config and MetaStorage RPCs through a gRPC client. */
 class DataCallsTest {
@@ -59,6 +64,8 @@ class DataCallsTest {
     private final KeyspaceDirectory directory = new KeyspaceDirectory(cluster::records);
     private final SafePoints safePoints = new SafePoints(kv, directory, () -> NOW);
     private final Keyspaces keyspaces = new Keyspaces(cluster, directory, () -> NOW, timer);
+    private final ResourceGroups groups = new ResourceGroups(kv, () -> NOW);
+    private final CallAdmission admission = CallAdmission.of(placement, placement, this::confirm);
     private final CallsPort port =
             new CallsPort(
                     placement,
@@ -71,20 +78,26 @@ class DataCallsTest {
                                     () -> oldClients),
                             new KeyspaceCalls(
                                     new PdChecks(placement, placement), keyspaces, kv, kv)),
-                    new MetaStorageService(
-                            CallAdmission.of(placement, placement, this::confirm), placement, kv));
+                    new MetaStorageService(admission, placement, kv),
+                    new ResourceManagerService(admission, groups));
 
     private CompletableFuture<Void> confirm() {
         return CompletableFuture.runAsync(() -> placement.serving = quorumConfirms);
     }
 
     @Test
-    void aLeaderThatWasPausedServesTheMetaStorageWhenAQuorumConfirmsIt() {
+    void aLeaderThatWasPausedServesMetaStorageAndResourceGroupsWhenAQuorumConfirmsIt() {
         MetaStorageGrpc.MetaStorageBlockingStub meta =
                 MetaStorageGrpc.newBlockingStub(port.channel());
+        ResourceManagerGrpc.ResourceManagerBlockingStub resources =
+                ResourceManagerGrpc.newBlockingStub(port.channel());
+        groups.begin(new LeaderWriter(kv, List.of()), failure -> {});
         ByteString key = ByteString.copyFromUtf8("key");
         List<Supplier<Object>> calls =
                 List.of(
+                        () ->
+                                resources.listResourceGroups(
+                                        ListResourceGroupsRequest.getDefaultInstance()),
                         () -> meta.put(PutRequest.newBuilder().setKey(key).build()),
                         () -> meta.get(GetRequest.newBuilder().setKey(key).build()),
                         () -> meta.delete(DeleteRequest.newBuilder().setKey(key).build()));
