@@ -101,16 +101,29 @@ final class ProgressSimulation {
         }
         stopFaults();
         long bound = bound();
-        while (now % (10 * STEP_MILLIS) != 0 || !oracle.unfinished(now).isEmpty()) {
-            if (now - calm > bound + 10 * STEP_MILLIS) {
+        if (!finishesBy(calm + bound)) {
+            // PD has done its part for the commands that wait at a slow store. Those that it sends
+            // later do not extend the bound again, so a livelock still fails.
+            bound += world.backlogMillis();
+            if (!finishesBy(calm + bound)) {
                 return describe(oracle.unfinished(now).get(0), bound);
             }
-            step();
         }
         if (sites != null && lost.isEmpty() && !returnsToSync()) {
             return "dr-auto-sync stays in state " + sites.state();
         }
         return failure == null ? null : failure + " at " + failure.getStackTrace()[0];
+    }
+
+    /** Runs until the work is done or the deadline has passed. Asks the oracle every ten steps. */
+    private boolean finishesBy(long deadline) {
+        while (now % (10 * STEP_MILLIS) != 0 || !oracle.unfinished(now).isEmpty()) {
+            if (now > deadline + 10 * STEP_MILLIS) {
+                return oracle.unfinished(now).isEmpty();
+            }
+            step();
+        }
+        return true;
     }
 
     private boolean returnsToSync() {

@@ -48,6 +48,13 @@ class ProgressSimulationTest {
         assertNull(ProgressSimulation.violation(seed));
     }
 
+    /** The slow store of this seed has a backlog of minutes when the limits' bound ends. */
+    @Test
+    @Tag("slow")
+    void theBoundIncludesTheBacklogOfASlowStore() {
+        assertNull(ProgressSimulation.violation(174, true));
+    }
+
     @Test
     void theFirstSeedsFinish() {
         finish(3);
@@ -69,5 +76,6 @@ class ProgressSimulationTest {
     @Tag("long")
     void thousandsOfSeedsFinish() {
         finish(2_000);
+        finish(400, true);
     }
 }

@@ -171,6 +171,15 @@ final class SimWorld {
                 .add(command);
     }
 
+    /** Returns the longest time that a store needs for the commands in its queue. */
+    long backlogMillis() {
+        return slow.entrySet().stream()
+                .filter(store -> queues.containsKey(store.getKey()))
+                .mapToLong(store -> store.getValue() * queues.get(store.getKey()).size())
+                .max()
+                .orElse(0);
+    }
+
     /**
      * Executes as many buffered commands as the stores have time for. Returns the changed regions.
      */
