@@ -106,9 +106,7 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
         ProcessBuilder builder =
                 new ProcessBuilder("python3", "-u", "play.py", "job.json")
                         .directory(directory.toFile())
-                        .redirectInput(new File("/dev/null"))
-                        .redirectErrorStream(true)
-                        .redirectOutput(directory.resolve("player.log").toFile());
+                        .redirectError(directory.resolve("player.log").toFile());
         // Remove the user's environment settings for pd-node and pdctl, so that they cannot affect
         // the replay.
         Map<String, String> environment = builder.environment();
@@ -119,6 +117,7 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
         Process player = builder.start();
         Thread killOnExit = new Thread(() -> kill(player));
         Runtime.getRuntime().addShutdownHook(killOnExit);
+        PdctlRelay.serve(player);
         try {
             if (!player.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
                 Files.writeString(

@@ -84,17 +84,27 @@ public final class Pdctl {
 
     /** Like {@link #inProcess(Map, String)}, with the pdctl of another built checkout. */
     public static Output inProcess(Path checkout, Map<String, String> environment, String line) {
+        return call(checkout, environment, List.of("--timeout", "30s"), line + "\n");
+    }
+
+    /** Runs pdctl in this JVM with the arguments of a process, and an empty standard input. */
+    public static Output inProcess(Map<String, String> environment, List<String> arguments) {
+        return call(ROOT, environment, arguments, "");
+    }
+
+    private static Output call(
+            Path checkout, Map<String, String> environment, List<String> arguments, String input) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        InputStream in = new ByteArrayInputStream((line + "\n").getBytes(StandardCharsets.UTF_8));
-        String[] flags = {"--timeout", "30s"};
+        InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
+        String[] words = arguments.toArray(String[]::new);
         try {
             return new Output(
-                    (Integer) entry(checkout).invoke(null, flags, in, out, err, environment),
+                    (Integer) entry(checkout).invoke(null, words, in, out, err, environment),
                     out.toString(StandardCharsets.UTF_8),
                     err.toString(StandardCharsets.UTF_8));
         } catch (ReflectiveOperationException | IOException e) {
-            throw new IllegalStateException("cannot run pdctl " + line, e);
+            throw new IllegalStateException("cannot run pdctl " + arguments + " " + input, e);
         }
     }
 

@@ -7,6 +7,7 @@ responses. This script adds what a test suite on a busy machine needs:
   the next request could otherwise overtake the heartbeat.
 - It waits for nodes to start or exit, and extends the timeouts of cases that expect no timeout.
 - It replaces the fixed ports in the recordings with ports that are reserved for this scenario.
+- It lets the test's JVM run most pdctl commands, which saves the start of a JVM for each.
 
 The result maps each case id to its differences: an empty string if the case matches, and null if
 the case reads a snapshot as a bbolt file and was not played.
@@ -17,6 +18,7 @@ import os
 import re
 import shlex
 import socket
+import subprocess
 import sys
 import time
 from types import SimpleNamespace
@@ -73,6 +75,24 @@ def copy_with_ports(job, fixed_ports, first_port):
     with open(path, "w", encoding="utf-8") as file:
         file.write(pattern.sub(lambda port: str(first_port + ports.index(port.group())), text))
     return path
+
+
+class PdctlRelay:
+    """Sends pdctl commands to PdctlRelay.java, over this process's standard output and input."""
+
+    def __init__(self):
+        self.requests = os.fdopen(os.dup(1), "w", encoding="utf-8")
+        self.responses = os.fdopen(os.dup(0), encoding="utf-8")
+        # All other output belongs in the log, and no child may read a response.
+        os.dup2(2, 1)
+        os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+
+    def run(self, arguments, environment):
+        print(json.dumps({"arguments": arguments, "environment": environment}),
+              file=self.requests, flush=True)
+        done = json.loads(self.responses.readline())
+        return subprocess.CompletedProcess(
+            arguments, done["exitCode"], done["out"].encode(), done["err"].encode())
 
 
 def play_grpc(job, shared):
@@ -156,7 +176,14 @@ def play_http(job, shared):
         def schedulers_run(self):
             return "scheduler" in self.servers.http("pd1", "GET", "/pd/api/v1/schedulers")[2]
 
+    def run_pdctl(command, **options):
+        # The commands for rules use files in the working directory, which only a process has.
+        if "placement-rules" in command or "input" in options:
+            return subprocess.run(command, **options)
+        return job.relay.run(command[len(job.client):], options["env"])
+
     shared.Seeder = Seeder
+    shared.subprocess = SimpleNamespace(**dict(vars(subprocess), run=run_pdctl))
     closed_port = job.port + job.ports - 1
     scenario = shared.Scenario(copy_with_ports(job, "31999", closed_port))
     for case in scenario.cases:
@@ -265,7 +292,7 @@ def play_etcd(job, shared):
 
 def main():
     with open(sys.argv[1], encoding="utf-8") as file:
-        job = SimpleNamespace(**json.load(file))
+        job = SimpleNamespace(relay=PdctlRelay(), **json.load(file))
     play = {"grpc": play_grpc, "http": play_http, "ctl": play_http, "etcd": play_etcd}[job.set]
     results = play(job, load_player(job.player))
     with open(job.result, "w", encoding="utf-8") as file:
