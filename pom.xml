@@ -76,6 +76,8 @@
       org/pdtoolkit/tests/sim/**/*Test.java</test.simulations>
     <!-- JUnit's limit for each test method. It only ends a test that hangs; no test may depend on it. -->
     <test.timeout>20m</test.timeout>
+    <!-- A failed test keeps its temporary directories, with the members' logs. JUnit prints their paths. -->
+    <test.cleanup>ON_SUCCESS</test.cleanup>
     <!-- scripts/test sets this to keep the reports of its parts apart. -->
     <test.part>.</test.part>
     <!-- Number of JVMs that run the test classes of a module concurrently. -->
@@ -318,6 +320,7 @@
             <trimStackTrace>true</trimStackTrace>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.tempdir.cleanup.mode.default>${test.cleanup}</junit.jupiter.tempdir.cleanup.mode.default>
             </systemPropertyVariables>
             <!-- The locale of the launchers. It determines how the JVM encodes file names and system errors. -->
             <environmentVariables>
@@ -386,6 +389,7 @@
             <skipITs>true</skipITs>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.tempdir.cleanup.mode.default>${test.cleanup}</junit.jupiter.tempdir.cleanup.mode.default>
             </systemPropertyVariables>
             <environmentVariables>
               <LC_ALL>C.UTF-8</LC_ALL>

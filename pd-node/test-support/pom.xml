@@ -13,5 +13,14 @@
 
   <artifactId>pd-test-support</artifactId>
   <name>pd-test-support</name>
-  <description>Waiting, ports and election timing for tests and benchmarks.</description>
+  <description>Waiting, ports and election timing for tests and benchmarks, and the CPU time of each test class.</description>
+
+  <dependencies>
+    <!-- Surefire adds the launcher to the class path of every test. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>provided</scope>
+    </dependency>
+  </dependencies>
 </project>

@@ -9,7 +9,8 @@ import java.util.function.Supplier;
 
 /**
  * Polls until a condition holds. After the limit or an interrupt, each method throws an {@link
- * IllegalStateException} that names what was expected, and the last value or error.
+ * IllegalStateException} that names what was expected, and the last value or error. After {@link
+ * #LIMIT}, it first takes {@link ThreadDumps}.
  */
 public final class Await {
     /** The limit of every wait in a test. It only ends a test that hangs, on any machine. */
@@ -92,6 +93,9 @@ public final class Await {
         while (!holds(what, condition)) {
             long waited = System.nanoTime() - start;
             if (waited > limit.toNanos() || Thread.currentThread().isInterrupted()) {
+                if (waited > LIMIT.toNanos()) {
+                    ThreadDumps.ofThisJvmAndItsDescendants();
+                }
                 throw new IllegalStateException(
                         "waited " + waited / 1_000_000 + " ms in vain for " + what + last.get());
             }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -18,8 +19,8 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /**
- * Summarizes the XML reports of Surefire and Failsafe: the time per module, the slowest classes,
- * the skipped and the failed tests, and the totals.
+ * Summarizes the XML reports of Surefire and Failsafe: the time per module, the slowest and the
+ * most expensive classes, the skipped and the failed tests, and the totals.
  *
  * <p>{@code scripts/test} runs this source file directly, also after a failed build, so it may use
  * only the JDK.
@@ -29,11 +30,16 @@ public final class TestReport {
     private static final int FAILURE_LINES_MAX = 25;
     private static final int LINE_CHARS_MAX = 400;
 
-    /** The results of one test class in one part of the run. */
+    /**
+     * The results of one test class in one part of the run.
+     *
+     * @param cpuSeconds what {@code CpuTimeListener} has measured, or NaN in a module without it
+     */
     private record Suite(
             String module,
             String name,
             double seconds,
+            double cpuSeconds,
             int passed,
             List<String> skipReasons,
             List<String> failures) {
@@ -94,7 +100,7 @@ public final class TestReport {
                             .getDocumentElement();
         } catch (ParserConfigurationException | SAXException e) {
             String failure = module + " " + name + ": cannot read " + file + ": " + e.getMessage();
-            return new Suite(module, name, 0, 0, List.of(), List.of(failure));
+            return new Suite(module, name, 0, Double.NaN, 0, List.of(), List.of(failure));
         }
         int passed = 0;
         List<String> skipReasons = new ArrayList<>();
@@ -117,7 +123,14 @@ public final class TestReport {
             skipReasons.add("no test of this class ran");
         }
         double seconds = Double.parseDouble(suite.getAttribute("time").replace(",", ""));
-        return new Suite(module, name, seconds, passed, skipReasons, failures);
+        return new Suite(module, name, seconds, cpuSeconds(file), passed, skipReasons, failures);
+    }
+
+    private static double cpuSeconds(Path report) throws IOException {
+        Path file =
+                report.resolveSibling(
+                        report.getFileName().toString().replaceFirst("^TEST-(.*)xml$", "$1cpu"));
+        return Files.exists(file) ? Double.parseDouble(Files.readString(file)) : Double.NaN;
     }
 
     private static List<Element> children(Element parent, String tag) {
@@ -168,14 +181,8 @@ public final class TestReport {
     String render(List<String> leftOut) {
         StringBuilder out = new StringBuilder();
         section(out, "Time per module (sum of its test classes):", timesPerModule());
-        section(
-                out,
-                "Slowest classes:",
-                suites.stream()
-                        .sorted(Comparator.comparingDouble(Suite::seconds).reversed())
-                        .limit(SLOWEST_CLASSES)
-                        .map(suite -> row(List.of(suite), suite.module() + " " + suite.name()))
-                        .toList());
+        section(out, "Slowest classes:", topClasses(Suite::seconds));
+        section(out, "Classes with the most CPU time:", topClasses(Suite::cpuSeconds));
         section(out, "Skipped:", skipped());
         section(out, "Left out:", leftOut);
         section(out, "Failed:", failures());
@@ -186,6 +193,15 @@ public final class TestReport {
                         suites.stream().mapToInt(Suite::passed).sum(),
                         failures().size(),
                         suites.stream().mapToInt(suite -> suite.skipReasons().size()).sum());
+    }
+
+    private List<String> topClasses(ToDoubleFunction<Suite> time) {
+        return suites.stream()
+                .filter(suite -> !Double.isNaN(time.applyAsDouble(suite)))
+                .sorted(Comparator.comparingDouble(time).reversed())
+                .limit(SLOWEST_CLASSES)
+                .map(suite -> row(List.of(suite), suite.module() + " " + suite.name()))
+                .toList();
     }
 
     private List<String> timesPerModule() {
@@ -201,7 +217,18 @@ public final class TestReport {
 
     private static String row(List<Suite> suites, String label) {
         int tests = suites.stream().mapToInt(Suite::tests).sum();
-        return String.format(Locale.ROOT, "%7.1f s %6d tests  %s", seconds(suites), tests, label);
+        double cpu = suites.stream().mapToDouble(Suite::cpuSeconds).filter(Double::isFinite).sum();
+        String cpuColumn =
+                suites.stream().allMatch(suite -> Double.isNaN(suite.cpuSeconds()))
+                        ? ""
+                        : String.format(Locale.ROOT, "%.1f s CPU", cpu);
+        return String.format(
+                Locale.ROOT,
+                "%7.1f s %13s %6d tests  %s",
+                seconds(suites),
+                cpuColumn,
+                tests,
+                label);
     }
 
     private static void section(StringBuilder out, String title, List<String> lines) {

@@ -38,19 +38,28 @@ class TestReportTest {
                 <testcase name='f'><error>boom</error></testcase>
                 """);
         write("pd-node/kv", "unit", "CTest", "0", "");
+        Files.writeString(
+                root.resolve("pdctl/target/surefire-reports/unit/org.example.ATest.cpu"), "2.5");
+        Files.writeString(
+                root.resolve("pdctl/target/surefire-reports/integration/org.example.ATest.cpu"),
+                "1.0");
 
         assertEquals(
                 """
 
                 Time per module (sum of its test classes):
-                   1201.5 s      4 tests  pdctl
-                      3.0 s      3 tests  pd-node/kv
+                   1201.5 s     3.5 s CPU      4 tests  pdctl
+                      3.0 s                    3 tests  pd-node/kv
 
                 Slowest classes:
-                   1200.0 s      2 tests  pdctl ATest
-                      3.0 s      2 tests  pd-node/kv BTest
-                      1.5 s      2 tests  pdctl ATest
-                      0.0 s      1 tests  pd-node/kv CTest
+                   1200.0 s     1.0 s CPU      2 tests  pdctl ATest
+                      3.0 s                    2 tests  pd-node/kv BTest
+                      1.5 s     2.5 s CPU      2 tests  pdctl ATest
+                      0.0 s                    1 tests  pd-node/kv CTest
+
+                Classes with the most CPU time:
+                      1.5 s     2.5 s CPU      2 tests  pdctl ATest
+                   1200.0 s     1.0 s CPU      2 tests  pdctl ATest
 
                 Skipped:
                   pd-node/kv CTest: no test of this class ran (1)
