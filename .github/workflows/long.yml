@@ -1,0 +1,37 @@
+# Runs the tests tagged "long" once a week, each part on a machine of its own. Those that need the user's programs are skipped.
+name: Long tests
+
+on:
+  schedule:
+    - cron: '17 2 * * 6'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        parts: [simulation, integration, process tikv-client, guides, fuzz]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # RollingUpgradeTest builds the previous release from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      # Installing packages and creating namespaces need root.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" bash .ci/install
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" scripts/test --long ${{ matrix.parts }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs of ${{ matrix.parts }}
+          path: target/test-logs
