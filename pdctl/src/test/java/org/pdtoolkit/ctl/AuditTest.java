@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the {@code audit} command. */
 class AuditTest {
     private static final String AUDIT = "GET /pd/api/v1/audit?limit=";
-    private static final String RECORD =
+    static final String RECORD =
             """
             {"number":1234,"time":"2026-12-24T07:00:00.120Z","user":"tidb","certificate":"",
              "method":"POST","target":"/pd/api/v1/scheduler-config/balance-leader-scheduler/config",

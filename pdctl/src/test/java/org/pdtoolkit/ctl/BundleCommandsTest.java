@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.ctl.bundle.Bundle;
-import org.pdtoolkit.ctl.cli.OfflineCommands;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.client.Connection;
@@ -80,6 +80,7 @@ class BundleCommandsTest {
         String bundle = new TestBundle(url, false).regions(3).save(directory).toString();
         Map<String, String> env = Map.of("PD_ADDR", url, "HOME", directory.toString());
         List<CommandSpec> commands = new ArrayList<>(HelpPage.children(CommandTree.all()));
+        Map<String, CommandNode> nodes = CommandTree.byPath();
         int refused = 0;
         for (int i = 0; i < commands.size(); i++) {
             CommandSpec command = commands.get(i);
@@ -96,7 +97,7 @@ class BundleCommandsTest {
                 Cli cli = Cli.run(env, InputStream.nullInputStream(), words.toArray(String[]::new));
 
                 assertFalse(cli.err().contains("internal error"), example + ": " + cli.err());
-                if (!OfflineCommands.includes(path) && HelpPage.children(command).isEmpty()) {
+                if (!nodes.get(path).runsOnBundle() && HelpPage.children(command).isEmpty()) {
                     assertOutcome(2, "needs a running cluster", cli);
                     refused++;
                 }

@@ -1,6 +1,6 @@
 package org.pdtoolkit.ctl;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,23 +12,37 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Checks that nearly every argument and flag value has completion candidates. */
+/** Checks that every argument and flag value has completion candidates, or is listed here. */
 class CompletionSlotsTest {
-    private static final double FILLED_LEAST = 0.95;
+    private static final List<String> WITHOUT_VALUES =
+            List.of(
+                    "member update --peer-urls",
+                    "config affinity show --table-id",
+                    "config affinity show --partition-id",
+                    "config affinity delete --table-id",
+                    "config affinity delete --partition-id",
+                    "config affinity update --table-id",
+                    "config affinity update --partition-id",
+                    "unsafe delete-record PATH",
+                    "events --region",
+                    "audit show NUMBER",
+                    "recover --rejoin",
+                    "recover --initial-cluster",
+                    "migrate check --pd-version",
+                    "schema COMMAND");
 
     private final List<String> empty = new ArrayList<>();
-    private int slots;
 
     @Test
-    void tabHasAValueForNearlyEverySlot() {
+    void tabHasAValueForEverySlot() {
         CommandSpec root = CommandTree.all();
         visit(root);
         for (OptionSpec option : HelpPage.globalFlags(root)) {
             visit(root, option);
         }
 
-        String result = empty.size() + " of " + slots + " are empty: " + empty;
-        assertTrue(empty.size() <= (1 - FILLED_LEAST) * slots, result);
+        assertEquals(
+                WITHOUT_VALUES, empty, "give the argument or flag its values in the CommandNode");
     }
 
     private void visit(CommandSpec spec) {
@@ -52,7 +66,6 @@ class CompletionSlotsTest {
     }
 
     private void check(List<String> before, String slot) {
-        slots++;
         if (Completion.of(before, "", live -> List.of(live.toString())).isEmpty()) {
             empty.add(slot);
         }

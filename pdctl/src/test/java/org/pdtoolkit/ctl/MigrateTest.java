@@ -428,7 +428,8 @@ class MigrateTest {
                                 region.formatted(3, "64", ""))
                         .collect(Collectors.joining(",", "{'regions':[", "]}")));
         String file = directory.resolve("regions").toString();
-        assertEquals(0, run("migrate", "save-regions", file).exit());
+        SchemaTest.assertFitsSchemaOf(
+                "migrate save-regions", run("migrate", "save-regions", file, "-o", "json"));
         AtomicLong first = new AtomicLong();
         members.get(0)
                 .on(
@@ -573,6 +574,8 @@ class MigrateTest {
         change("v1/config", "/data/NAME", "/data/$(id) `NAME`;\\u0027");
         change("v1/config", "'cert-path':''", "'cert-path':'/a \\\\b.pem'");
         serve("v1/version", "{'version':'v8.5.3'}");
+        SchemaTest.assertFitsSchemaOf(
+                "migrate plan", run("migrate", "plan", "--unit", "pd", "-o", "json"));
         String systemd = run("migrate", "plan", "--unit", "pd@{name}").out();
         assertEquals(
                 "pd@pd2\n/data/$(id) `pd2`;'\nname = \"pd2\"\nclient-urls ="
@@ -625,6 +628,7 @@ class MigrateTest {
         assertEquals(
                 "pd-server 18446744073709551615 pd1 3 pd1=http://h1:2380 pd2=http://h2:2380\n",
                 run("migrate", "leader").out());
+        SchemaTest.assertFitsSchemaOf("migrate leader", run("migrate", "leader", "-o", "json"));
         Path file = directory.resolve("fenced");
         byte[] snapshot = SnapshotSaveTest.snapshot(512);
         members.get(0)

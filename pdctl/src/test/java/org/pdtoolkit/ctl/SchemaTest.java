@@ -98,6 +98,11 @@ class SchemaTest {
         tried.addAll(List.of("config export", "config diff", "config apply"));
         tried.addAll(List.of("store maintenance", "store restart"));
         tried.addAll(List.of("hot map", "table", "table DB.TABLE"));
+        tried.addAll(List.of("member history", "member update", "config delete temporary"));
+        tried.addAll(List.of("gc-state hold", "audit", "audit show", "explain"));
+        // MigrateTest and TiupTest check these, because they have the cluster and the mirror.
+        tried.addAll(List.of("migrate plan", "migrate leader", "migrate save-regions"));
+        tried.addAll(List.of("migrate pin", "tiup publish"));
         assertEquals(schemas.keySet(), tried);
 
         lines.forEach(this::assertFits);
@@ -110,6 +115,34 @@ class SchemaTest {
         assertFalse(text.isEmpty(), line + ": " + cli.err());
         check(name, schemas.get(name), Json.parse(text), wrong);
         assertEquals(List.of(), wrong, text + cli.err());
+    }
+
+    /** Checks the JSON output of a command against the schema that pdctl prints for it. */
+    static void assertFitsSchemaOf(String command, Cli cli) {
+        assertEquals(0, cli.exit(), cli.err());
+        Map<?, ?> schema = (Map<?, ?>) Json.parse(Cli.run(("schema " + command).split(" ")).out());
+        Map<Object, Object> rules = new LinkedHashMap<>(schema);
+        rules.keySet().removeAll(List.of("$schema", "title"));
+        List<String> wrong = new ArrayList<>();
+        check(command, rules, Json.parse(cli.out()), wrong);
+        assertEquals(List.of(), wrong, cli.out());
+    }
+
+    /** {@code OutputSchemaTest} compares the fields of these responses with the server's. */
+    @Test
+    void responsesOfPdNodeMatchTheSchema() {
+        pd.on(API + "members/elections", 200, ElectionsTest.HISTORY)
+                .on(API + "audit?limit=20", 200, "[" + AuditTest.RECORD + "]")
+                .on(API + "audit?limit=1", 200, "[" + AuditTest.RECORD + "]")
+                .on(API + "gc/hold", 200, "{\"held\":false}")
+                .on(API + "explain/store/1", 200, "[{\"who\":\"a\",\"reason\":\"b\",\"store\":1}]")
+                .on(API + "config/temporary", 200, "[]");
+
+        for (String name : List.of("member history", "audit", "audit show", "gc-state hold")) {
+            assertFits(name, name);
+        }
+        assertFits("explain", "explain store 1");
+        assertFits("config delete temporary", "config delete temporary --all");
     }
 
     /** Returns a region whose end key is invalid for TiFlash, and the next region. */
@@ -133,6 +166,8 @@ class SchemaTest {
                             " pd4 http://h4:2380",
                             "member list",
                             "",
+                            "member update",
+                            " pd3 --peer-urls http://h3:2380",
                             "snapshot save",
                             " " + directory.resolve("file"),
                             "debug bundle",

@@ -86,9 +86,13 @@ final class TiupHome {
 
     /** Runs pdctl, and asserts its exit code and a part of its output. */
     void expect(int exit, String text, String... words) {
-        Cli cli = Cli.run(environment, InputStream.nullInputStream(), words);
+        Cli cli = run(words);
         String output = cli.out() + cli.err();
         assertEquals(exit, cli.exit(), output);
         assertTrue(output.contains(text), output);
+    }
+
+    Cli run(String... words) {
+        return Cli.run(environment, InputStream.nullInputStream(), words);
     }
 }

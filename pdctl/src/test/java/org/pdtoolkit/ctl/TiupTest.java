@@ -57,6 +57,15 @@ class TiupTest {
     }
 
     @Test
+    void theOutputMatchesTheSchema() {
+        SchemaTest.assertFitsSchemaOf(
+                "tiup publish", home.run("-o", "json", "tiup", "publish", archive));
+        SchemaTest.assertFitsSchemaOf(
+                "migrate pin",
+                home.run("-o", "json", "migrate", "pin", "tidb", archive, "pd-node"));
+    }
+
+    @Test
     void mistakesAreNamed() throws IOException {
         home.expect(2, "no such file", "tiup", "publish", archive + ".missing");
         home.expect(2, "no pd-toolkit", "tiup", "publish", "~/mirror/pd-v8.5.3-linux-amd64.tar.gz");

@@ -6,8 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The definition of one command: its help, flags, arguments and subcommands. This is the only
- * definition of a command; {@code PicocliModel} derives picocli's model from it.
+ * The definition of one command: its help, flags, arguments and subcommands, its use of debug
+ * bundles, and the schema of its output. This is the only definition of a command; {@code
+ * PicocliModel} derives picocli's model from it.
+ *
+ * <p>A command that pd-ctl lacks must declare a {@link BundleUse}, and {@link #schema} or {@link
+ * #withoutSchema}. The others need a cluster and print PD's JSON, unless they declare otherwise.
  */
 public final class CommandNode {
     /**
@@ -38,6 +42,15 @@ public final class CommandNode {
     public record Argument(
             String label, String summary, Iterable<String> values, int minCount, int maxCount) {}
 
+    /** What a command has to do with debug bundles. */
+    public enum BundleUse {
+        UNDECLARED,
+        NEEDS_CLUSTER,
+        READS,
+        COLLECTED,
+        COLLECTED_WITHOUT_LEADER
+    }
+
     private final String name;
     private final Action action;
     private final List<String> description = new ArrayList<>();
@@ -48,6 +61,9 @@ public final class CommandNode {
     private boolean dashedArguments;
     private boolean firstWordEndsFlags;
     private boolean hidden;
+    private BundleUse bundleUse = BundleUse.UNDECLARED;
+    private List<String> collectedVariants = List.of();
+    private String schema;
 
     private CommandNode(String name, Action action, String summary) {
         this.name = name;
@@ -154,6 +170,46 @@ public final class CommandNode {
         return this;
     }
 
+    /** Refuses the command under {@code --bundle}. */
+    public CommandNode needsCluster() {
+        bundleUse = BundleUse.NEEDS_CLUSTER;
+        return this;
+    }
+
+    /** Allows the command under {@code --bundle}. The bundle itself refuses any write. */
+    public CommandNode readsBundle() {
+        bundleUse = BundleUse.READS;
+        return this;
+    }
+
+    /**
+     * Like {@link #readsBundle}, and {@code debug bundle} runs the command to record its responses.
+     *
+     * @param variants the arguments of further runs, separated by spaces; the first run has none
+     */
+    public CommandNode collected(String... variants) {
+        bundleUse = BundleUse.COLLECTED;
+        collectedVariants = List.of(variants);
+        return this;
+    }
+
+    /** Like {@link #collected}, also if the cluster has no PD leader. */
+    public CommandNode collectedWithoutLeader() {
+        bundleUse = BundleUse.COLLECTED_WITHOUT_LEADER;
+        return this;
+    }
+
+    /** Names the definition in {@code output-schema.json} that describes the JSON output. */
+    public CommandNode schema(String definition) {
+        schema = definition;
+        return this;
+    }
+
+    /** Declares that the output is text, or that of other commands. */
+    public CommandNode withoutSchema() {
+        return schema("");
+    }
+
     public CommandNode with(CommandNode child) {
         children.put(child.name, child);
         return this;
@@ -209,5 +265,25 @@ public final class CommandNode {
 
     public boolean isHidden() {
         return hidden;
+    }
+
+    public BundleUse bundleUse() {
+        return bundleUse;
+    }
+
+    public boolean runsOnBundle() {
+        return bundleUse != BundleUse.UNDECLARED && bundleUse != BundleUse.NEEDS_CLUSTER;
+    }
+
+    public List<String> collectedVariants() {
+        return collectedVariants;
+    }
+
+    /**
+     * Returns the name of the output's definition: empty after {@link #withoutSchema}, and {@code
+     * null} if the command declares neither.
+     */
+    public String schemaName() {
+        return schema;
     }
 }

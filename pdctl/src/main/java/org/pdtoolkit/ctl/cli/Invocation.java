@@ -34,9 +34,6 @@ public final class Invocation {
     private Supplier<List<Effect>> prediction = List::of;
 
     public Invocation(Session session, Settings settings, ParsedCommand line) {
-        if (settings.connection().isOffline()) {
-            OfflineCommands.require(line);
-        }
         this.session = session;
         this.settings = settings;
         this.line = line;

@@ -61,7 +61,7 @@ public final class CommandRunner implements Session.Runner {
                         "-f cannot be combined with a command",
                         "omit -f, or move the command into the file");
             }
-            runAction(line, new Invocation(session, start.settings(), line));
+            runAction(session, start.settings(), line);
             return ExitCode.OK;
         } catch (CtlException e) {
             return ErrorReport.print(session, words, e);
@@ -114,7 +114,7 @@ public final class CommandRunner implements Session.Runner {
             }
             Settings settings = GlobalOptions.resolve(line, session);
             session.warnOfExposedSecrets(settings.connection());
-            runAction(line, new Invocation(session, settings, line));
+            runAction(session, settings, line);
         } catch (CtlException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
@@ -122,7 +122,11 @@ public final class CommandRunner implements Session.Runner {
         }
     }
 
-    private static void runAction(ParsedCommand line, Invocation call) {
+    private static void runAction(Session session, Settings settings, ParsedCommand line) {
+        if (settings.connection().isOffline()) {
+            OfflineCommands.require(line);
+        }
+        Invocation call = new Invocation(session, settings, line);
         try {
             line.action().run(call);
         } catch (CtlException e) {

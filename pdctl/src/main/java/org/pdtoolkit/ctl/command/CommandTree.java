@@ -1,7 +1,9 @@
 package org.pdtoolkit.ctl.command;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,6 +31,24 @@ public final class CommandTree {
             root.addSubcommand(noun, PicocliModel.of(topLevel(noun)));
         }
         return root;
+    }
+
+    /** Returns every command and group by its path, such as {@code store check}, in help order. */
+    public static Map<String, CommandNode> byPath() {
+        return byPath(TOP_LEVEL_NAMES);
+    }
+
+    /** Like {@link #byPath()}, but builds only the given top-level commands. */
+    static Map<String, CommandNode> byPath(List<String> names) {
+        Map<String, CommandNode> commands = new LinkedHashMap<>();
+        names.forEach(name -> addSubtree(name, topLevel(name), commands));
+        return commands;
+    }
+
+    private static void addSubtree(
+            String path, CommandNode node, Map<String, CommandNode> commands) {
+        commands.put(path, node);
+        node.children().forEach((name, child) -> addSubtree(path + " " + name, child, commands));
     }
 
     /**

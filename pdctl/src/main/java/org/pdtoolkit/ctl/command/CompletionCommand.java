@@ -26,6 +26,7 @@ final class CompletionCommand {
     static CommandNode node() {
         return CommandNode.command(
                         "completion", "Prints a shell completion script.", CompletionCommand::run)
+                .readsBundle()
                 .argument("SHELL", "bash, zsh or fish", SHELLS)
                 .example("source <(pdctl completion bash)");
     }

@@ -12,6 +12,7 @@ final class ExitCommand {
     static CommandNode node() {
         return CommandNode.command(
                         "exit", "Exits the shell or script.", call -> call.session().end())
+                .readsBundle()
                 .example("exit");
     }
 }

@@ -56,7 +56,7 @@ final class ExtraCommands {
             case "audit" -> AuditCommand.node();
             case "wait" -> WaitCommand.node();
             case "snapshot" -> SnapshotCommand.node();
-            case "debug" -> DebugCommand.node(new CommandRunner());
+            case "debug" -> DebugCommand.node(new CommandRunner(), CommandTree::byPath);
             case "source" -> SourceCommand.node();
             case "timing" -> TimingCommand.node();
             case "context" -> ContextCommand.node();

@@ -13,6 +13,8 @@ final class HelpCommand {
 
     static CommandNode node() {
         return CommandNode.command("help", "Shows help for a command or a topic.", HelpCommand::run)
+                .readsBundle()
+                .withoutSchema()
                 .varargs("COMMAND", "a command with its subcommands, or a help topic")
                 .about("Topics: " + String.join(", ", HelpTopics.names()) + ".")
                 .example("pdctl help member leader", "pdctl help flags");

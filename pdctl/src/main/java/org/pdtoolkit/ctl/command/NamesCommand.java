@@ -41,6 +41,8 @@ public final class NamesCommand {
             kinds.add(live.word());
         }
         return CommandNode.command(NAME, "Lists completion candidates.", NamesCommand::run)
+                .readsBundle()
+                .withoutSchema()
                 .argument("WHAT", "the kind of candidate, such as members or stores", kinds)
                 .hidden();
     }

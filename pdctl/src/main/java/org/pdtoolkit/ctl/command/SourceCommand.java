@@ -18,6 +18,8 @@ final class SourceCommand {
 
     static CommandNode node() {
         return CommandNode.command("source", "Runs the commands in a file.", SourceCommand::run)
+                .readsBundle()
+                .withoutSchema()
                 .argument("FILE", "a file with one command per line", CompletionSource.FILES)
                 .about("Stops at the first error.")
                 .example("pdctl source upgrade.pdctl");

@@ -15,6 +15,8 @@ final class TimingCommand {
     static CommandNode node() {
         return CommandNode.command(
                         "timing", "Shows how long each command takes.", TimingCommand::run)
+                .readsBundle()
+                .withoutSchema()
                 .optional("STATE", "on or off; default: toggle", STATES)
                 .about("Applies to the shell and scripts. The time is printed to standard error.")
                 .example("timing on");

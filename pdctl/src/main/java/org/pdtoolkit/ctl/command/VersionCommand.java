@@ -16,6 +16,8 @@ final class VersionCommand {
 
     static CommandNode node() {
         return CommandNode.command("version", "Shows the version of pdctl.", VersionCommand::show)
+                .readsBundle()
+                .schema("version")
                 .example("pdctl version");
     }
 

@@ -13,6 +13,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
@@ -80,9 +81,7 @@ final class LocalForecast {
         this.progress = progress;
         stores = StoreLiveness.read(client);
         config = get("the configuration", "config");
-        boolean ruled =
-                Json.text(Json.field(config, "replication"), "enable-placement-rules")
-                        .equals("true");
+        boolean ruled = ClusterConfig.placementRulesEnabled(Json.field(config, "replication"));
         bundles = ruled ? list("the placement rules", "config/placement-rule") : null;
         limits = get("the store limits", "stores/limit");
         temporary = TemporarySettings.read(client);

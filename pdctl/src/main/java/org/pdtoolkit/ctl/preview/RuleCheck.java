@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.RegionRuns;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -35,9 +36,7 @@ public final class RuleCheck {
     /** Reads the rules of the key ranges that are wanted. */
     public RuleCheck(
             PdClient client, StoreLiveness stores, Object config, Predicate<KeySpan> wanted) {
-        boolean ruled =
-                Json.text(Json.field(config, "replication"), "enable-placement-rules")
-                        .equals("true");
+        boolean ruled = ClusterConfig.placementRulesEnabled(Json.field(config, "replication"));
         model = new ClusterModel(stores, config, ruled ? bundles(client, wanted) : null, null);
         rules = ruled ? model.cluster.rules() : RuleSet.defaults(model.cluster.settings());
     }

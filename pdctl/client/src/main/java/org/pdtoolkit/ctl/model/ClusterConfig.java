@@ -42,6 +42,15 @@ public final class ClusterConfig {
         return settings;
     }
 
+    /**
+     * Returns whether placement rules are on. Every release that has them reports the setting.
+     *
+     * @param replication the section {@code replication} of the configuration
+     */
+    public static boolean placementRulesEnabled(Object replication) {
+        return Json.text(replication, "enable-placement-rules").equals("true");
+    }
+
     /** Parses a response. PD sends plain text with status 200 for a scheduler without settings. */
     public static Object parse(String body) {
         return body.strip().equals("not implements") ? null : Json.parse(body);

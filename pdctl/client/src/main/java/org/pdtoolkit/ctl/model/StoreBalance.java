@@ -119,7 +119,7 @@ public final class StoreBalance {
      */
     public StoreBalance readRules(PdClient client) {
         Object replication = client.json("get the replication settings", API + "config/replicate");
-        if (Json.text(replication, "enable-placement-rules").equals("false")) {
+        if (!ClusterConfig.placementRulesEnabled(replication)) {
             addLocationLabels(List.of(Json.text(replication, "location-labels").split(",", -1)));
         } else if (client.json("get the rules", API + "config/rules") instanceof List<?> rules) {
             for (Object rule : rules) {

@@ -28,6 +28,8 @@ public final class AuditCommand {
     public static CommandNode node() {
         return CommandNode.command(
                         "audit", "Lists the audit records, newest first.", AuditCommand::list)
+                .readsBundle()
+                .schema("audit")
                 .option(
                         "--limit",
                         "N",
@@ -44,6 +46,8 @@ public final class AuditCommand {
                                         "show",
                                         "Shows one record, with the old and new values.",
                                         AuditCommand::show)
+                                .readsBundle()
+                                .schema("audit show")
                                 .optional("NUMBER", "the record number; default: the newest", null)
                                 .example(SHOW))
                 .with(
@@ -51,6 +55,8 @@ public final class AuditCommand {
                                         "verify",
                                         "Checks that no record was edited or deleted.",
                                         AuditCommand::verify)
+                                .readsBundle()
+                                .schema("success")
                                 .example("pdctl audit verify"));
     }
 

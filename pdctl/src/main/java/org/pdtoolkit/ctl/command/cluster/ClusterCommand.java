@@ -14,6 +14,7 @@ public final class ClusterCommand {
                         "cluster",
                         "Shows the cluster's id and replica count.",
                         call -> show(call, "get the cluster", "/pd/api/v1/cluster"))
+                .collected()
                 .example("pdctl cluster")
                 .with(
                         CommandNode.command(
@@ -24,6 +25,7 @@ public final class ClusterCommand {
                                                         call,
                                                         "get the cluster status",
                                                         "/pd/api/v1/cluster/status"))
+                                .collected()
                                 .example("pdctl cluster status"));
     }
 

@@ -39,9 +39,12 @@ final class MaintenanceActions {
         return group.with(
                         Confirmation.flag(
                                         CommandNode.command(
-                                                "compact",
-                                                "Discards the key history and frees its space.",
-                                                MaintenanceActions::compact))
+                                                        "compact",
+                                                        "Discards the key history and"
+                                                                + " frees its space.",
+                                                        MaintenanceActions::compact)
+                                                .needsCluster()
+                                                .schema("success"))
                                 .about(
                                         "Compacts the key-value store to its current"
                                                 + " revision, then defragments one member at a"
@@ -53,6 +56,8 @@ final class MaintenanceActions {
                                         "disarm",
                                         "Clears an alarm on all members.",
                                         MaintenanceActions::disarm)
+                                .needsCluster()
+                                .schema("success")
                                 .argument("ALARM", "NOSPACE or CORRUPT", ALARMS)
                                 .about(
                                         "Remove the cause first, as 'pdctl doctor' says;"
@@ -63,6 +68,8 @@ final class MaintenanceActions {
                                         "clear-marker",
                                         "Clears a marker that a restore left.",
                                         MaintenanceActions::clearMarker)
+                                .needsCluster()
+                                .schema("success")
                                 .argument("NAME", String.join(" or ", MARKERS), MARKERS)
                                 .example("pdctl maintenance clear-marker snapshot-recovering"))
                 .with(
@@ -70,14 +77,19 @@ final class MaintenanceActions {
                                         "resume-checker",
                                         "Resumes a paused checker.",
                                         MaintenanceActions::resumeChecker)
+                                .needsCluster()
+                                .schema("success")
                                 .argument("NAME", "the checker, such as rule or merge", CHECKERS)
                                 .example("pdctl maintenance resume-checker rule"))
                 .with(
                         Confirmation.flag(
                                         CommandNode.command(
-                                                "advance-tso",
-                                                "Advances timestamps to the leader's clock.",
-                                                MaintenanceActions::advanceTso))
+                                                        "advance-tso",
+                                                        "Advances timestamps to the"
+                                                                + " leader's clock.",
+                                                        MaintenanceActions::advanceTso)
+                                                .needsCluster()
+                                                .schema("success"))
                                 .about(
                                         "After the clock has jumped ahead, timestamps"
                                                 + " hardly follow it, because the jump may be a"

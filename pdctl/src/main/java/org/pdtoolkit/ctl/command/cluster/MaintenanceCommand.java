@@ -36,6 +36,7 @@ public final class MaintenanceCommand {
                                                 "show",
                                                 "Shows the current maintenance task.",
                                                 MaintenanceCommand::show)
+                                        .collected()
                                         .optional(
                                                 "TYPE",
                                                 "show the task only if it has this type",

@@ -63,6 +63,7 @@ public final class UnsafeCommand {
                                                 "show",
                                                 "Shows the recovery progress.",
                                                 UnsafeCommand::show)
+                                        .collected()
                                         .example("pdctl unsafe remove-failed-stores show"))
                         .with(
                                 CommandNode.command(
@@ -79,9 +80,11 @@ public final class UnsafeCommand {
     private static CommandNode deleteRecordNode() {
         return Confirmation.flag(
                         CommandNode.command(
-                                "delete-record",
-                                "Deletes a stored record that the leader cannot read.",
-                                UnsafeCommand::deleteRecord))
+                                        "delete-record",
+                                        "Deletes a stored record that the leader cannot read.",
+                                        UnsafeCommand::deleteRecord)
+                                .needsCluster()
+                                .schema("success"))
                 .argument("PATH", "the record's path, as shown by 'pdctl doctor'")
                 .about(
                         "Only a record that is marked invalid can be deleted. Scheduling"

@@ -30,9 +30,10 @@ final class AffinityCommand {
                 .with(
                         table(
                                         CommandNode.command(
-                                                "show",
-                                                "Shows one affinity group, or all.",
-                                                AffinityCommand::show))
+                                                        "show",
+                                                        "Shows one affinity group, or all.",
+                                                        AffinityCommand::show)
+                                                .collected())
                                 .example("pdctl config affinity show --table-id 100"))
                 .with(
                         table(

@@ -52,9 +52,10 @@ public final class ConfigCommand {
     private static CommandNode show() {
         return fromPd(
                         CommandNode.command(
-                                "show",
-                                "Shows the schedule and replication settings.",
-                                ConfigCommand::main))
+                                        "show",
+                                        "Shows the schedule and replication settings.",
+                                        ConfigCommand::main)
+                                .collected())
                 .example("pdctl config show", "pdctl config show schedule")
                 .with(fromPd(part("all", "Shows the leader's full configuration.", "")))
                 .with(fromPd(part("schedule", "Shows the schedule settings.", "/schedule")))
@@ -70,11 +71,13 @@ public final class ConfigCommand {
                                         "Shows the audit and rate limit settings.",
                                         GET,
                                         ConfigChange.MIDDLEWARE)
+                                .collected()
                                 .example("pdctl config show service-middleware"));
     }
 
     private static CommandNode part(String name, String summary, String page) {
         return CommandNode.command(name, summary, call -> showPart(call, page))
+                .collected()
                 .example("pdctl config show " + name);
     }
 

@@ -37,9 +37,10 @@ final class PlacementRules {
                 .with(
                         withFilterFlags(
                                         CommandNode.command(
-                                                "show",
-                                                "Shows the placement rules.",
-                                                PlacementRules::show))
+                                                        "show",
+                                                        "Shows the placement rules.",
+                                                        PlacementRules::show)
+                                                .readsBundle())
                                 .flag(
                                         "--detail",
                                         "with --region: show which peer matches which rule")
@@ -49,9 +50,10 @@ final class PlacementRules {
                 .with(
                         withFilterFlags(
                                         CommandNode.command(
-                                                "load",
-                                                "Downloads the rules to a file.",
-                                                PlacementRules::load))
+                                                        "load",
+                                                        "Downloads the rules to a file.",
+                                                        PlacementRules::load)
+                                                .readsBundle())
                                 .option(
                                         "--out",
                                         "FILE",

@@ -37,9 +37,10 @@ final class RuleGroups {
                 .with(
                         ConfigCommand.fromPd(
                                         CommandNode.command(
-                                                "show",
-                                                "Shows one rule group, or all.",
-                                                RuleGroups::show))
+                                                        "show",
+                                                        "Shows one rule group, or all.",
+                                                        RuleGroups::show)
+                                                .readsBundle())
                                 .optional(
                                         "GROUP",
                                         "the group id; default: all groups",
@@ -118,9 +119,10 @@ final class RuleGroups {
                 .with(
                         ConfigCommand.fromPd(
                                         CommandNode.command(
-                                                "get",
-                                                "Shows a group with its rules.",
-                                                RuleGroups::get))
+                                                        "get",
+                                                        "Shows a group with its rules.",
+                                                        RuleGroups::get)
+                                                .readsBundle())
                                 .argument("GROUP", "the group id", CompletionSource.RULE_GROUPS)
                                 .option(
                                         "--out",
@@ -144,9 +146,10 @@ final class RuleGroups {
                 .with(
                         ConfigCommand.fromPd(
                                         CommandNode.command(
-                                                "load",
-                                                "Downloads all groups to a file.",
-                                                RuleGroups::load))
+                                                        "load",
+                                                        "Downloads all groups to a file.",
+                                                        RuleGroups::load)
+                                                .readsBundle())
                                 .option(
                                         "--out",
                                         "FILE",

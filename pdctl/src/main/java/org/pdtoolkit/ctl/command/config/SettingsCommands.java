@@ -26,6 +26,8 @@ final class SettingsCommands {
                         "export",
                         "Prints the cluster's settings as a YAML file.",
                         SettingsCommands::export)
+                .readsBundle()
+                .schema("config export")
                 .option("--out", "FILE", "write to this file instead of standard output")
                 .about(
                         "The file has the settings, placement rules, schedulers, and the labels,"
@@ -40,9 +42,11 @@ final class SettingsCommands {
     static CommandNode diff() {
         return withFile(
                         CommandNode.command(
-                                "diff",
-                                "Compares the cluster with a settings file.",
-                                SettingsCommands::diff))
+                                        "diff",
+                                        "Compares the cluster with a settings file.",
+                                        SettingsCommands::diff)
+                                .needsCluster()
+                                .schema("config diff"))
                 .about(
                         "Exits with 0 if the cluster matches, with 9 if it differs, and with 2 if"
                                 + " the file has a mistake. If the file says 'complete: true', a"
@@ -54,9 +58,11 @@ final class SettingsCommands {
         return Confirmation.flag(
                         withFile(
                                 CommandNode.command(
-                                        "apply",
-                                        "Changes the cluster to match a settings file.",
-                                        call -> new SettingsApply(call, read(call)).run())))
+                                                "apply",
+                                                "Changes the cluster to match a settings file.",
+                                                call -> new SettingsApply(call, read(call)).run())
+                                        .needsCluster()
+                                        .schema("config apply")))
                 .flag(PRUNE, "delete the rules, schedulers and labels that a complete file lacks")
                 .about(
                         "Validates the whole file, shows the changes, applies them and reads them"

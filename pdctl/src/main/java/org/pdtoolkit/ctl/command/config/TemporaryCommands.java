@@ -41,6 +41,8 @@ final class TemporaryCommands {
                         "temporary",
                         "Lists temporary settings and pauses, with their expiry.",
                         TemporaryCommands::list)
+                .collected()
+                .schema("config show temporary")
                 .about(
                         "BR and Lightning override settings, pause schedulers and checkers, and"
                                 + " label key ranges with schedule=deny, each with a TTL. The other"
@@ -52,9 +54,11 @@ final class TemporaryCommands {
     static CommandNode delete() {
         return Confirmation.flag(
                         CommandNode.command(
-                                "temporary",
-                                "Ends temporary settings and pauses before they expire.",
-                                TemporaryCommands::clear))
+                                        "temporary",
+                                        "Ends temporary settings and pauses before they expire.",
+                                        TemporaryCommands::clear)
+                                .needsCluster()
+                                .schema("config delete temporary"))
                 .varargs("NAME...", "names from 'pdctl config show temporary'")
                 .flag(ALL, "end all temporary settings and pauses")
                 .about(

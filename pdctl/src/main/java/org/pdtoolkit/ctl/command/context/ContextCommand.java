@@ -37,6 +37,8 @@ public final class ContextCommand {
                         "context",
                         "Lists and manages contexts (named clusters).",
                         ContextCommand::list)
+                .needsCluster()
+                .schema("context")
                 .about(
                         "A context stores a cluster's addresses and TLS files in"
                                 + " ~/.config/pdctl/config.toml. --context NAME selects it for one"
@@ -44,10 +46,14 @@ public final class ContextCommand {
                 .example("pdctl context", "pdctl --context test member")
                 .with(
                         CommandNode.command("use", "Sets the default context.", ContextCommand::use)
+                                .needsCluster()
+                                .schema("success")
                                 .argument("NAME", "the context name", CompletionSource.CONTEXTS)
                                 .example("pdctl context use test"))
                 .with(
                         CommandNode.command("add", "Adds a context.", ContextCommand::add)
+                                .needsCluster()
+                                .schema("success")
                                 .argument("NAME", "letters, digits, - and _")
                                 .flag(
                                         PRODUCTION,
@@ -74,6 +80,8 @@ public final class ContextCommand {
                                                 + " prod --production --confirm always"))
                 .with(
                         CommandNode.command("remove", "Removes a context.", ContextCommand::remove)
+                                .needsCluster()
+                                .schema("success")
                                 .argument("NAME", "the context name", CompletionSource.CONTEXTS)
                                 .example("pdctl context remove test"));
     }

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.ctl.cli.CommandNode.BundleUse;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.cli.Settings;
@@ -51,49 +52,6 @@ final class ClusterCollector {
     private static final int PAGE_REGIONS = 10_240;
     private static final int TIMEOUTS_MAX = 2;
 
-    /** Commands that work without a PD leader. */
-    private static final List<String> MEMBER_COMMANDS = List.of("member list", "health");
-
-    private static final List<String> COMMANDS =
-            List.of(
-                    "member",
-                    "member leader show",
-                    "cluster",
-                    "cluster status",
-                    "config show",
-                    "config show all",
-                    "config show schedule",
-                    "config show replication",
-                    "config show temporary",
-                    "config show label-property",
-                    "config show cluster-version",
-                    "config show replication-mode",
-                    "config show server",
-                    "config show service-middleware",
-                    "config affinity show",
-                    "store",
-                    "store limit",
-                    "store maintenance",
-                    "label",
-                    "scheduler show",
-                    "scheduler show --status paused",
-                    "scheduler show --status disabled",
-                    "operator show",
-                    "hot read",
-                    "hot write",
-                    "hot store",
-                    "hot buckets",
-                    "min-resolved-ts",
-                    "service-gc-safepoint",
-                    "gc-state all",
-                    "gc-state hold",
-                    "keyspace list",
-                    "meta-service-group list",
-                    "maintenance show",
-                    "resource-manager config controller show",
-                    "unsafe remove-failed-stores show",
-                    "region range-holes");
-
     /** Read as streams, because the command 'region check' holds its whole list in memory. */
     private static final List<String> REGION_CHECKS =
             List.of(
@@ -121,7 +79,7 @@ final class ClusterCollector {
     private static final List<String> DIAGNOSABLE_SCHEDULERS =
             List.of("balance-leader-scheduler", "balance-region-scheduler");
 
-    private final Session.Runner runner;
+    private final CollectedCommands commands;
     private final Contents contents;
     private final Progress progress;
     private final Recorder recorder;
@@ -136,8 +94,9 @@ final class ClusterCollector {
 
     private int timeouts;
 
-    ClusterCollector(Invocation call, Session.Runner runner, Contents contents, Progress progress) {
-        this.runner = runner;
+    ClusterCollector(
+            Invocation call, CollectedCommands commands, Contents contents, Progress progress) {
+        this.commands = commands;
         this.contents = contents;
         this.progress = progress;
         Connection connection = call.settings().connection();
@@ -228,7 +187,8 @@ final class ClusterCollector {
                     return member;
                 });
         // Their errors describe the cluster, and --bundle repeats them.
-        MEMBER_COMMANDS.forEach(line -> run(given, OutputStream.nullOutputStream(), line));
+        commands.lines(BundleUse.COLLECTED_WITHOUT_LEADER)
+                .forEach(line -> run(given, OutputStream.nullOutputStream(), line));
     }
 
     private void findLeader(MemberStates states) {
@@ -252,7 +212,7 @@ final class ClusterCollector {
     }
 
     private void state() {
-        COMMANDS.forEach(this::command);
+        commands.lines(BundleUse.COLLECTED).forEach(this::command);
         OPTIONAL_ROUTES.forEach(this::optional);
         for (String name : DIAGNOSABLE_SCHEDULERS) {
             // Fails in normal operation too, for example while diagnostics are off.
@@ -359,6 +319,7 @@ final class ClusterCollector {
                         OutputStream.nullOutputStream(),
                         Map.of(),
                         Console.Tty.NONE);
+        Session.Runner runner = commands.runner();
         try {
             runner.execute(
                     new Session(runner, console, Settings.of(connection)),

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.bundle.BundleWriter;
 import org.pdtoolkit.ctl.cli.AtomicFile;
@@ -40,14 +41,18 @@ public final class DebugCommand {
      * Returns the command.
      *
      * @param runner runs the commands whose responses a bundle records
+     * @param tree builds all commands, by path
      */
-    public static CommandNode node(Session.Runner runner) {
+    public static CommandNode node(Session.Runner runner, Supplier<Map<String, CommandNode>> tree) {
+        CollectedCommands commands = new CollectedCommands(runner, tree);
         return CommandNode.group("debug", "Collects data for an investigation.")
                 .with(
                         CommandNode.command(
                                         "bundle",
                                         "Saves the cluster's state, history and logs to a file.",
-                                        call -> bundle(call, runner))
+                                        call -> bundle(call, commands))
+                                .needsCluster()
+                                .schema("debug bundle")
                                 .argument("FILE", "the zip file to create", CompletionSource.FILES)
                                 .flag(
                                         REDACT,
@@ -70,14 +75,14 @@ public final class DebugCommand {
                                 .example(EXAMPLE, EXAMPLE + " " + REDACT));
     }
 
-    private static void bundle(Invocation call, Session.Runner runner) {
+    private static void bundle(Invocation call, CollectedCommands commands) {
         Path target =
                 AtomicFile.target(UserFiles.expandHome(call, call.argument(0)), SAVE, EXAMPLE);
         requireAbsent(call, target);
         GrpcDryRun.stopBefore(call, SAVE + " to " + target, MemberCollector.SEARCH_LOG, null);
         try (Spool spool = new Spool(target.getParent());
                 AtomicFile file = new AtomicFile(target)) {
-            List<Contents.Missing> missing = save(call, runner, spool, file);
+            List<Contents.Missing> missing = save(call, commands, spool, file);
             long bytes = Files.size(file.sync());
             requireAbsent(call, target);
             file.commit();
@@ -101,11 +106,11 @@ public final class DebugCommand {
     }
 
     private static List<Contents.Missing> save(
-            Invocation call, Session.Runner runner, Spool spool, AtomicFile file)
+            Invocation call, CollectedCommands commands, Spool spool, AtomicFile file)
             throws IOException {
         Progress progress = new Progress(call.session().console());
         Contents contents = new Contents(spool);
-        ClusterCollector collector = new ClusterCollector(call, runner, contents, progress);
+        ClusterCollector collector = new ClusterCollector(call, commands, contents, progress);
         MemberStates states = collector.collect();
         if (!call.flag(REDACT) && !call.tidb().isOff()) {
             collector.tables(call.tidb());

@@ -18,6 +18,8 @@ public final class DoctorCommand {
                         "doctor",
                         "Checks the cluster for problems and suggests fixes.",
                         DoctorCommand::run)
+                .readsBundle()
+                .schema("doctor")
                 .about(
                         "Checks the members (quorum, clocks, certificates, disks,"
                                 + " alarms), the stores, the regions, scheduling and"

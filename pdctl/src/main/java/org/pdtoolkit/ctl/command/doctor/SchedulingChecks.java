@@ -8,6 +8,7 @@ import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.ScaleOut;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.SchedulingPause;
 import org.pdtoolkit.ctl.model.StoreBalance;
@@ -48,7 +49,7 @@ final class SchedulingChecks {
         if (temporary.failure() != null) {
             report.notChecked(CHECK, temporary.failure());
         }
-        boolean rules = !Json.text(cluster.replication(), "enable-placement-rules").equals("false");
+        boolean rules = ClusterConfig.placementRulesEnabled(cluster.replication());
         SchedulingBlock.inSettings(cluster.schedule(), temporary, rules).stream()
                 // Unsafe recovery halts scheduling on purpose, and ends the halt by itself.
                 .filter(block -> !recovering || !block.name().equals("halt-scheduling"))

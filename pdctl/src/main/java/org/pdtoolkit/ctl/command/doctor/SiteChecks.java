@@ -6,6 +6,7 @@ import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
 import org.pdtoolkit.ctl.model.StoreLiveness;
@@ -58,7 +59,7 @@ record SiteChecks(
     }
 
     private List<Rule> rules() {
-        if (!Json.text(cluster.replication(), "enable-placement-rules").equals("true")) {
+        if (!ClusterConfig.placementRulesEnabled(cluster.replication())) {
             return List.of(Rule.of("pd", "default", Rule.Role.VOTER, (int) cluster.maxReplicas()));
         }
         return Json.items(cluster.cached("the placement rules", "config/rules")).stream()

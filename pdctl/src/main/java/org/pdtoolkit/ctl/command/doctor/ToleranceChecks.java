@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.Outages;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.text.Words;
@@ -187,7 +188,7 @@ final class ToleranceChecks {
     }
 
     private List<?> rules() {
-        boolean enabled = Json.text(cluster.replication(), "enable-placement-rules").equals("true");
+        boolean enabled = ClusterConfig.placementRulesEnabled(cluster.replication());
         return enabled
                 ? Json.items(cluster.cached("the placement rules", "config/rules"))
                 : List.of();

@@ -29,6 +29,7 @@ public final class GcCommand {
                         "Shows the min resolved TS of all stores.",
                         "get the min resolved TS",
                         "/pd/api/v1/min-resolved-ts")
+                .collected()
                 .example("pdctl min-resolved-ts");
     }
 
@@ -37,6 +38,7 @@ public final class GcCommand {
                         "service-gc-safepoint",
                         "Lists the service GC safe points, oldest first.",
                         GcCommand::show)
+                .collected()
                 .example("pdctl service-gc-safepoint")
                 .with(
                         Confirmation.flag(

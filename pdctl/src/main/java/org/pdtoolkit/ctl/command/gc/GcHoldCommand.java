@@ -19,6 +19,8 @@ final class GcHoldCommand {
                         "Shows whether the GC safe point is withheld from the stores.",
                         "get the hold of the GC safe point",
                         PATH)
+                .collected()
+                .schema("gc-state hold")
                 .about(
                         "After a restore or force-new-cluster, the stored GC safe point may be"
                                 + " below one that a store has seen, on which TiKV panics. PD"
@@ -33,9 +35,11 @@ final class GcHoldCommand {
     private static CommandNode release() {
         return Confirmation.flag(
                         CommandNode.command(
-                                "release",
-                                "Gives the stores the stored GC safe point again.",
-                                GcHoldCommand::release))
+                                        "release",
+                                        "Gives the stores the stored GC safe point again.",
+                                        GcHoldCommand::release)
+                                .needsCluster()
+                                .schema("success"))
                 .flag("--force", "release although stores have not restarted")
                 .about(
                         "PD refuses until every store that it knows of has restarted since the"

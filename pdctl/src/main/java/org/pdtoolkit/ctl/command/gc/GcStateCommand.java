@@ -21,16 +21,20 @@ public final class GcStateCommand {
                 .with(
                         barriers(
                                         CommandNode.command(
-                                                "all",
-                                                "Shows the GC state of all keyspaces.",
-                                                GcStateCommand::all))
+                                                        "all",
+                                                        "Shows the GC state of all keyspaces.",
+                                                        GcStateCommand::all)
+                                                .collected()
+                                                .schema("gc-state all"))
                                 .example("pdctl gc-state all"))
                 .with(
                         barriers(
                                         CommandNode.command(
-                                                "keyspace",
-                                                "Shows the GC state of one keyspace.",
-                                                GcStateCommand::one))
+                                                        "keyspace",
+                                                        "Shows the GC state of one keyspace.",
+                                                        GcStateCommand::one)
+                                                .readsBundle()
+                                                .schema("gc-state keyspace"))
                                 .argument(
                                         "ID",
                                         "the keyspace id, or "

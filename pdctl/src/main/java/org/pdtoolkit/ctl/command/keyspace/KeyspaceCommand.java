@@ -61,6 +61,7 @@ public final class KeyspaceCommand {
                                 .example("pdctl keyspace update-state ks1 disabled"))
                 .with(
                         CommandNode.command("list", "Lists the keyspaces.", KeyspaceCommand::list)
+                                .collected()
                                 .option("--limit", "N", "maximum number of keyspaces")
                                 .option(
                                         "--page_token",
@@ -96,6 +97,7 @@ public final class KeyspaceCommand {
                                 "id",
                                 "Selects the keyspace by id.",
                                 call -> action.run(call, false))
+                        .readsBundle()
                         .argument("ID", "the keyspace id")
                         .example("pdctl keyspace " + name + " id 1");
         CommandNode named =
@@ -103,6 +105,7 @@ public final class KeyspaceCommand {
                                 "name",
                                 "Selects the keyspace by name.",
                                 call -> action.run(call, true))
+                        .readsBundle()
                         .argument("NAME", "the keyspace name", CompletionSource.KEYSPACES)
                         .option(REFRESH, "BOOL", "if true, refresh the keyspace group id")
                         .example("pdctl keyspace " + name + " name DEFAULT");

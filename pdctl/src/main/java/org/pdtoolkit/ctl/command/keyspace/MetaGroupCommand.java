@@ -30,6 +30,7 @@ public final class MetaGroupCommand {
                                         "Lists the groups.",
                                         "list the meta-service groups",
                                         GROUPS)
+                                .collected()
                                 .example("pdctl meta-service-group list"))
                 .with(
                         CommandNode.command(

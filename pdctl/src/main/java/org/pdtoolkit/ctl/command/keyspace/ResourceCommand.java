@@ -27,6 +27,7 @@ public final class ResourceCommand {
                                                 "Shows the controller settings.",
                                                 "get the controller settings",
                                                 CONTROLLER)
+                                        .collected()
                                         .example(words + "show"))
                         .with(
                                 CommandNode.command(

@@ -41,7 +41,11 @@ public final class EventsCommand {
     public static CommandNode node() {
         CommandNode node =
                 CommandNode.command(
-                        "events", "Prints past or new changes in the cluster.", EventsCommand::run);
+                                "events",
+                                "Prints past or new changes in the cluster.",
+                                EventsCommand::run)
+                        .readsBundle()
+                        .schema("events");
         TimeOptions.addTo(node, "start of the period; with another filter, default: 24h")
                 .option(STORE, "ID", "only events of these stores", CompletionSource.STORES)
                 .option(REGION, "ID", "only events of these regions")

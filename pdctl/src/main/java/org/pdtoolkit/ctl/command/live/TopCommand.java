@@ -36,6 +36,8 @@ public final class TopCommand {
     public static CommandNode node() {
         return CommandNode.command(
                         "top", "Shows a live view of members, stores and load.", TopCommand::run)
+                .needsCluster()
+                .withoutSchema()
                 .option(INTERVAL, "TIME", "refresh interval, default 2s")
                 .flag(ONCE, "print once and exit (the default in a pipe)")
                 .about(

@@ -16,6 +16,8 @@ public final class WatchCommand {
 
     public static CommandNode node() {
         return CommandNode.command("watch", "Repeats a command until Ctrl-C.", WatchCommand::run)
+                .needsCluster()
+                .withoutSchema()
                 .argument("INTERVAL", "time between runs: seconds, or a duration such as 500ms")
                 .varargs("COMMAND", "the command with its flags")
                 .firstWordEndsFlags()

@@ -33,6 +33,8 @@ final class AllocatorCommand {
                         "allocators",
                         "Shows the local TSO allocator of each datacentre.",
                         AllocatorCommand::show)
+                .readsBundle()
+                .schema("tso allocators")
                 .about("Local allocators exist only if enable-local-tso is set on the members.")
                 .example("pdctl tso allocators", "pdctl tso allocators -o table")
                 .with(
@@ -40,6 +42,8 @@ final class AllocatorCommand {
                                         "transfer",
                                         "Moves a datacentre's allocator to a member.",
                                         AllocatorCommand::transfer)
+                                .needsCluster()
+                                .schema("success")
                                 .argument("DC", "the datacentre")
                                 .argument("NAME", "the target member", CompletionSource.MEMBERS)
                                 .option(

@@ -30,6 +30,8 @@ final class ElectionsCommand {
                         "history",
                         "Shows the recent leader elections and their causes.",
                         ElectionsCommand::show)
+                .readsBundle()
+                .schema("member history")
                 .about(
                         "Each election shows three durations: time without a Raft"
                                 + " leader, time to claim the PD leadership, and time to prepare"

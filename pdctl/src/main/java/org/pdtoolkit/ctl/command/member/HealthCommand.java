@@ -35,6 +35,7 @@ public final class HealthCommand {
 
     public static CommandNode node() {
         return CommandNode.command("health", "Shows which members are healthy.", HealthCommand::run)
+                .collectedWithoutLeader()
                 .flag(STRICT, "exit with 9 if some members are unhealthy but a majority is up")
                 .about(
                         "Asks each member whether it reaches the leader, and how many log entries"

@@ -29,6 +29,7 @@ public final class LogCommand {
     public static CommandNode node() {
         return CommandNode.command(
                         "log", "Shows or sets the log level of a member.", LogCommand::run)
+                .schema("log")
                 .optional(
                         "LEVEL",
                         "debug, info, warn, error or fatal; default: show all levels",

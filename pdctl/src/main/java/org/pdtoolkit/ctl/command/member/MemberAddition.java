@@ -37,6 +37,8 @@ final class MemberAddition {
     static CommandNode node() {
         return CommandNode.command(
                         "add", "Adds a member and prints how to start it.", MemberAddition::run)
+                .needsCluster()
+                .schema("member add")
                 .argument("NAME", "the name that the new member will use")
                 .argument(
                         "PEER_URL",

@@ -16,6 +16,7 @@ public final class MemberCommand {
     public static CommandNode node() {
         return CommandNode.command(
                         "member", "Shows the members and the leader.", MemberCommand::show)
+                .collected()
                 .example("pdctl member", "pdctl member -o table")
                 .with(
                         CommandNode.group("leader", "Shows or transfers the leadership.")
@@ -35,6 +36,7 @@ public final class MemberCommand {
 
     private static CommandNode showLeader() {
         return CommandNode.command("show", "Shows the leader.", MemberCommand::leader)
+                .collected()
                 .example("pdctl member leader show");
     }
 

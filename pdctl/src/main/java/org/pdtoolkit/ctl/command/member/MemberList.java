@@ -24,6 +24,8 @@ record MemberList(PdClient client, MemberView view) implements TableView {
                                 call.show(
                                         new MemberList(
                                                 call.client(), MemberView.read(call.client()))))
+                .collectedWithoutLeader()
+                .schema("member list")
                 .about(
                         "Shows the same table as 'member'. In JSON, 'member' prints PD's"
                                 + " response, while 'member list' adds each member's role, health"

@@ -12,6 +12,8 @@ public final class MemberNamesCommand {
 
     public static CommandNode node() {
         return CommandNode.command(NAME, "Lists the names of the members.", MemberNamesCommand::run)
+                .readsBundle()
+                .withoutSchema()
                 .hidden();
     }
 

@@ -50,6 +50,8 @@ final class MemberOkToStop implements TableView {
                         "ok-to-stop",
                         "Checks that PD keeps its quorum if members stop.",
                         MemberOkToStop::run)
+                .readsBundle()
+                .schema("member ok-to-stop")
                 .varargs("NAME...", "the member names")
                 .about(
                         "Exits with 0 if a majority of the voters remains healthy and connected,"

@@ -30,6 +30,8 @@ final class MemberPromotion {
     static CommandNode node() {
         return CommandNode.command(
                         "promote", "Makes a learner a voting member.", MemberPromotion::run)
+                .needsCluster()
+                .schema("success")
                 .argument("NAME", "the learner's name", CompletionSource.MEMBERS)
                 .option(Poller.WAIT, "DURATION", "how long to wait for it to catch up, default 2m")
                 .example("pdctl member promote pd4");

@@ -69,6 +69,8 @@ final class MemberReload {
                         "reload",
                         "Reloads the roles, certificates and log level of members.",
                         MemberReload::run)
+                .needsCluster()
+                .schema("member reload")
                 .varargs("NAME...", "the members to reload; default: all")
                 .about(
                         "Each member validates and rereads its own configuration file and TLS"

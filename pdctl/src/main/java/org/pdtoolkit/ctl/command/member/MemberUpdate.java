@@ -63,9 +63,11 @@ final class MemberUpdate {
     static CommandNode node() {
         return Confirmation.flag(
                         CommandNode.command(
-                                "update",
-                                "Changes the peer URLs of members that move.",
-                                MemberUpdate::run))
+                                        "update",
+                                        "Changes the peer URLs of members that move.",
+                                        MemberUpdate::run)
+                                .needsCluster()
+                                .schema("member update"))
                 .optional("NAME", "the member name", CompletionSource.MEMBERS)
                 .option(PEER_URLS, "URLS", "its new advertised peer URLs, separated by commas")
                 .flag(ALL, "store the peer URLs that the responding members are configured with")

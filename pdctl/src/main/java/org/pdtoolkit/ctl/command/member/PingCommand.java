@@ -22,6 +22,7 @@ public final class PingCommand {
     public static CommandNode node() {
         return CommandNode.command(
                         "ping", "Measures the response time of a PD member.", PingCommand::run)
+                .schema("ping")
                 .option(COUNT, "N", "number of pings, one per second")
                 .about(
                         "Pings the first address that responds, which need not be the"

@@ -41,6 +41,8 @@ public final class TsoCommand {
                         "tso",
                         "Decodes a TSO into its physical and logical parts.",
                         TsoCommand::run)
+                .readsBundle()
+                .schema("tso")
                 .optional("TS", "a TSO, in decimal or as 0x and hex digits", List.of())
                 .option(ZONE, "ZONE", "the time zone, such as Asia/Tokyo or +09:00", ZONES)
                 .dashedArguments()
@@ -54,6 +56,8 @@ public final class TsoCommand {
                                         "now",
                                         "Allocates a timestamp from the cluster.",
                                         TsoCommand::now)
+                                .needsCluster()
+                                .schema("tso now")
                                 .about(
                                         "In a pipe, prints only the number. With"
                                                 + " --dry-run, allocates nothing.")

@@ -145,7 +145,7 @@ final class ClusterRecord {
     private static Map<String, Object> rules(LiveCluster cluster) {
         Map<String, Object> rules = new TreeMap<>();
         Object replication = Json.field(cluster.config(), "replication");
-        if (!Json.text(replication, "enable-placement-rules").equals("true")) {
+        if (!ClusterConfig.placementRulesEnabled(replication)) {
             return rules;
         }
         for (Object bundle : cluster.list(API + "config/placement-rule")) {

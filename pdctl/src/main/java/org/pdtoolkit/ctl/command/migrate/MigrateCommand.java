@@ -51,6 +51,8 @@ public final class MigrateCommand {
                                         "record",
                                         "Saves the state that 'verify' compares.",
                                         MigrateCommand::record)
+                                .needsCluster()
+                                .schema("success")
                                 .argument("FILE", "the JSON file to create or replace")
                                 .about("Allocates one timestamp and one id.")
                                 .example("pdctl migrate record before.json"))
@@ -61,6 +63,8 @@ public final class MigrateCommand {
                                         "Prints the confirmed Raft leader, for the"
                                                 + " script from 'plan'.",
                                         MigrateCommand::leader)
+                                .needsCluster()
+                                .schema("migrate leader")
                                 .hidden())
                 .with(saveRegionsNode())
                 .with(loadRegionsNode())
@@ -74,6 +78,8 @@ public final class MigrateCommand {
                         "verify",
                         "Compares the cluster with its state before a move.",
                         MigrateCommand::verify)
+                .needsCluster()
+                .schema("doctor")
                 .argument("FILE", "the file from 'migrate record'")
                 .option("--wait", "DURATION", "repeat while there are differences")
                 .about(
@@ -90,6 +96,8 @@ public final class MigrateCommand {
                         "save-regions",
                         "Saves the regions and their leaders, for the script from 'plan'.",
                         RegionTransfer::save)
+                .needsCluster()
+                .schema("migrate save-regions")
                 .argument("FILE", "the file to create or replace")
                 .hidden();
     }
@@ -99,6 +107,8 @@ public final class MigrateCommand {
                         "load-regions",
                         "Sends saved regions to the leader, for the script from 'plan'.",
                         call -> RegionTransfer.load(call, waitNanos(call)))
+                .needsCluster()
+                .schema("success")
                 .argument("FILE", "the file from 'migrate save-regions'")
                 .option("--wait", "DURATION", "how long to wait for a leader and for the routes")
                 .about("Exits with 9 if the cluster serves, but some of the routes are missing.")
@@ -110,6 +120,8 @@ public final class MigrateCommand {
                         "check-discard",
                         "Checks that new members never had a leader, for the script from 'plan'.",
                         DiscardCheck::run)
+                .needsCluster()
+                .schema("doctor")
                 .argument("DIR", "the directory with the members' data")
                 .varargs("NAME", "the names of all members")
                 .hidden();
@@ -127,6 +139,8 @@ public final class MigrateCommand {
                                             setPriorities(call);
                                             return null;
                                         }))
+                .needsCluster()
+                .schema("success")
                 .option("--wait", "DURATION", "how long to repeat while the leader changes")
                 .argument("FILE", "the file from 'migrate record'")
                 .varargs("NAME", "the members to leave out")
@@ -164,6 +178,8 @@ public final class MigrateCommand {
                         "check",
                         "Reports what blocks a move and what would be lost.",
                         MigrateCommand::check)
+                .needsCluster()
+                .schema("doctor")
                 .option(
                         "--heap",
                         "SIZE",
@@ -188,6 +204,8 @@ public final class MigrateCommand {
                         "plan",
                         "Prints a Bash script that moves this cluster, and moves it back.",
                         MigrationScript::print)
+                .needsCluster()
+                .schema("migrate plan")
                 .option(
                         MigrationScript.UNIT,
                         "UNIT",

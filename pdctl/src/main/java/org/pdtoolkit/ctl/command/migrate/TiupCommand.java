@@ -35,6 +35,8 @@ public final class TiupCommand {
                                         "publish",
                                         "Publishes pd-toolkit to your own TiUP mirror.",
                                         TiupCommand::publish)
+                                .needsCluster()
+                                .schema("tiup publish")
                                 .argument(
                                         "FILE", "pd-toolkit's TiUP package", CompletionSource.FILES)
                                 .option(
@@ -74,6 +76,8 @@ public final class TiupCommand {
                         "pin",
                         "Makes TiUP's upgrades keep a program, for the script from 'plan'.",
                         TiupCommand::pinAfterMove)
+                .needsCluster()
+                .schema("migrate pin")
                 .argument("CLUSTER", "the cluster's name in TiUP")
                 .argument("FILE", "pd-toolkit's TiUP package")
                 .argument("PROGRAM", "pd-node or pd-server")

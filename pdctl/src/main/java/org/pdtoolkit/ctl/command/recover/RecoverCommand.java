@@ -27,6 +27,8 @@ public final class RecoverCommand {
                         "recover",
                         "Prints the steps to recover a lost PD or region quorum.",
                         RecoverCommand::run)
+                .needsCluster()
+                .schema("recover")
                 .option("--lost", "NAME,...", "the members or hosts that cannot return")
                 .option("--inspected", "FILE", "JSON from 'pd-node storage inspect'; repeatable")
                 .option("--rejoin", "NAME=HOST,...", "the members to add again")

@@ -35,12 +35,14 @@ public final class HotCommand {
                                         "store",
                                         "Shows the read and write rates of each store.",
                                         HotCommand::stores)
+                                .collected()
                                 .example("pdctl hot store"))
                 .with(
                         CommandNode.command(
                                         "buckets",
                                         "Shows the hot buckets within regions.",
                                         call -> ApiCommands.show(call, GET, buckets(call)))
+                                .collected()
                                 .varargs("REGION...", "only these regions")
                                 .example("pdctl hot buckets 2"))
                 .with(HotHistoryCommand.node());
@@ -53,7 +55,8 @@ public final class HotCommand {
 
     private static CommandNode regions(String name, String summary) {
         return TableOption.addTo(
-                        CommandNode.command(name, summary, call -> showRegions(call, name)))
+                        CommandNode.command(name, summary, call -> showRegions(call, name))
+                                .collected())
                 .varargs("STORE...", "only these stores");
     }
 

@@ -63,6 +63,7 @@ final class HotHistoryCommand {
         CommandNode node =
                 CommandNode.command(
                                 "history", "Shows the hot region history.", HotHistoryCommand::run)
+                        .readsBundle()
                         .optional(
                                 "START", "a TIME, or milliseconds since 1970", TimeOptions.EXAMPLES)
                         .optional("END", "like START; default: now", List.of("now", "10m", "1h"))

@@ -46,7 +46,9 @@ final class HotMapCommand {
     static CommandNode node() {
         CommandNode map =
                 CommandNode.command(
-                        "map", "Draws the load by key range and time.", HotMapCommand::run);
+                                "map", "Draws the load by key range and time.", HotMapCommand::run)
+                        .readsBundle()
+                        .schema("hot map");
         return TimeOptions.addTo(
                         TableOption.addTo(map), "start of the period; default: 1h before its end")
                 .option(BY, "WHAT", "write (default) or read", SUBJECTS)

@@ -22,6 +22,8 @@ public final class KeyCommand {
                         "key",
                         "Converts a key to hex, escaped and table notation.",
                         KeyCommand::run)
+                .readsBundle()
+                .schema("key")
                 .argument("KEY", "a key in hex, raw, escaped or table notation, or its name")
                 .option(
                         "--format",

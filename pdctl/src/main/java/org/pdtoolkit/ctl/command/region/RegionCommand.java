@@ -50,7 +50,10 @@ public final class RegionCommand {
         CommandNode node =
                 listing(
                                 CommandNode.command(
-                                        "region", "Shows one region, or all.", RegionCommand::show))
+                                                "region",
+                                                "Shows one region, or all.",
+                                                RegionCommand::show)
+                                        .readsBundle())
                         .optional("ID", "the region id; default: all regions", List.of())
                         .example(EXAMPLE, "pdctl region --table shop.orders")
                         .with(key())
@@ -58,17 +61,20 @@ public final class RegionCommand {
                         .with(
                                 listing(
                                                 CommandNode.command(
-                                                        "scan",
-                                                        "Lists all regions, page by page.",
-                                                        RegionCommand::scan))
+                                                                "scan",
+                                                                "Lists all regions, page by page.",
+                                                                RegionCommand::scan)
+                                                        .readsBundle())
                                         .example("pdctl region scan"))
                         .with(check())
                         .with(
                                 withNoForward(
                                                 CommandNode.command(
-                                                        "sibling",
-                                                        "Shows the regions adjacent to a region.",
-                                                        RegionCommand::sibling))
+                                                                "sibling",
+                                                                "Shows the regions adjacent"
+                                                                        + " to a region.",
+                                                                RegionCommand::sibling)
+                                                        .readsBundle())
                                         .argument("ID", "the region id")
                                         .example("pdctl region sibling 2"))
                         .with(store())
@@ -79,10 +85,11 @@ public final class RegionCommand {
                         .with(
                                 withNoForward(
                                                 CommandNode.command(
-                                                        "range-holes",
-                                                        "Lists the key ranges that no"
-                                                                + " region covers.",
-                                                        RegionCommand::holes))
+                                                                "range-holes",
+                                                                "Lists the key ranges that no"
+                                                                        + " region covers.",
+                                                                RegionCommand::holes)
+                                                        .collected())
                                         .example("pdctl region range-holes"));
         flowTop(node, "topread", "Lists the regions with the most reads.", "read");
         flowTop(node, "topwrite", "Lists the regions with the most writes.", "write");
@@ -157,9 +164,10 @@ public final class RegionCommand {
         return format(
                         withNoForward(
                                 CommandNode.command(
-                                        "key",
-                                        "Shows the region that contains a key.",
-                                        RegionCommand::byKey)))
+                                                "key",
+                                                "Shows the region that contains a key.",
+                                                RegionCommand::byKey)
+                                        .readsBundle()))
                 .argument("KEY", "the key in hex or by name, unless --format is given")
                 .example(
                         "pdctl region key 7480000000000000FF2D",
@@ -187,9 +195,10 @@ public final class RegionCommand {
         return format(
                         withNoForward(
                                 CommandNode.command(
-                                        "keys",
-                                        "Lists the regions in a key range.",
-                                        RegionCommand::byKeys)))
+                                                "keys",
+                                                "Lists the regions in a key range.",
+                                                RegionCommand::byKeys)
+                                        .readsBundle()))
                 .argument("START", "the start key")
                 .optional("END", "the end key (exclusive)", List.of())
                 .optional("LIMIT", "maximum number of regions, default 16; -1 for all", List.of())
@@ -252,9 +261,10 @@ public final class RegionCommand {
     private static CommandNode check() {
         return listing(
                         CommandNode.command(
-                                "check",
-                                "Lists the regions that fail a given check.",
-                                RegionCommand::checked))
+                                        "check",
+                                        "Lists the regions that fail a given check.",
+                                        RegionCommand::checked)
+                                .readsBundle())
                 .argument("PROBLEM", "a check such as miss-peer, or hist-size or hist-keys", CHECKS)
                 .optional("BOUND", "the histogram's bucket width, in MiB or keys", List.of())
                 .example("pdctl region check miss-peer", "pdctl region check hist-size 10");
@@ -308,9 +318,10 @@ public final class RegionCommand {
     private static CommandNode store() {
         return listing(
                         CommandNode.command(
-                                "store",
-                                "Lists the regions with a peer on a store.",
-                                RegionCommand::onStore))
+                                        "store",
+                                        "Lists the regions with a peer on a store.",
+                                        RegionCommand::onStore)
+                                .readsBundle())
                 .argument("ID", "the store id", CompletionSource.STORES)
                 .option("--type", "TYPE", "peer type: all, leader, learner or pending")
                 .example("pdctl region store 1 --type leader");
@@ -366,9 +377,10 @@ public final class RegionCommand {
         parent.with(
                 listing(
                                 CommandNode.command(
-                                        name,
-                                        summary,
-                                        call -> showTop(call, route, call.arguments())))
+                                                name,
+                                                summary,
+                                                call -> showTop(call, route, call.arguments()))
+                                        .readsBundle())
                         .optional("LIMIT", "number of regions, default 16", List.of())
                         .example("pdctl region " + name + " 10"));
     }
@@ -387,21 +399,24 @@ public final class RegionCommand {
         parent.with(
                 listing(
                                 CommandNode.command(
-                                        name,
-                                        summary,
-                                        call -> {
-                                            List<String> words = call.arguments();
-                                            boolean named =
-                                                    !words.isEmpty()
-                                                            && FLOWS.contains(words.get(0));
-                                            String by =
-                                                    named && words.get(0).equals("query")
-                                                            ? "query"
-                                                            : "flow";
-                                            List<String> rest =
-                                                    named ? words.subList(1, words.size()) : words;
-                                            showTop(call, route + by, rest);
-                                        }))
+                                                name,
+                                                summary,
+                                                call -> {
+                                                    List<String> words = call.arguments();
+                                                    boolean named =
+                                                            !words.isEmpty()
+                                                                    && FLOWS.contains(words.get(0));
+                                                    String by =
+                                                            named && words.get(0).equals("query")
+                                                                    ? "query"
+                                                                    : "flow";
+                                                    List<String> rest =
+                                                            named
+                                                                    ? words.subList(1, words.size())
+                                                                    : words;
+                                                    showTop(call, route + by, rest);
+                                                })
+                                        .readsBundle())
                         .optional("BY", "byte (default) or query", FLOWS)
                         .optional("LIMIT", "number of regions, default 16", List.of())
                         .example("pdctl region " + name + " query 10"));

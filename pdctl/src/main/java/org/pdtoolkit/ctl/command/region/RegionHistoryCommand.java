@@ -38,6 +38,8 @@ final class RegionHistoryCommand {
                                 "key",
                                 "Shows what happened to the regions that held a key.",
                                 RegionHistoryCommand::byKey)
+                        .readsBundle()
+                        .schema("events")
                         .argument("KEY", "the key, in hex unless --format is given")
                         .option(
                                 FORMAT,
@@ -49,6 +51,8 @@ final class RegionHistoryCommand {
                                 "history",
                                 "Shows what happened to a region, across splits and merges.",
                                 RegionHistoryCommand::byId)
+                        .readsBundle()
+                        .schema("events")
                         .optional("ID", "the region id; the region may no longer exist", List.of());
         return withPeriod(TableOption.addTo(byId))
                 .about(

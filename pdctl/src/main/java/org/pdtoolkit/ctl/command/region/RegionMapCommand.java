@@ -21,7 +21,11 @@ final class RegionMapCommand {
     static CommandNode node() {
         return TableOption.addTo(
                         CommandNode.command(
-                                "map", "Draws a heat map of the key space.", RegionMapCommand::run))
+                                        "map",
+                                        "Draws a heat map of the key space.",
+                                        RegionMapCommand::run)
+                                .readsBundle()
+                                .schema("region map"))
                 .option(BY, "WHAT", "store (default), size or heat", SUBJECTS)
                 .about(
                         "By store: each row is a store and each column a slice of the"

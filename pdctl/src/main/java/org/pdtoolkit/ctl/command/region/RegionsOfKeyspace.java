@@ -19,9 +19,10 @@ final class RegionsOfKeyspace {
         CommandNode id =
                 RegionCommand.withNoForward(
                                 CommandNode.command(
-                                        "id",
-                                        "Lists the regions of a keyspace.",
-                                        RegionsOfKeyspace::run))
+                                                "id",
+                                                "Lists the regions of a keyspace.",
+                                                RegionsOfKeyspace::run)
+                                        .readsBundle())
                         .argument("ID", "the keyspace id")
                         .varargs(
                                 "[table-id TABLE] [LIMIT]",

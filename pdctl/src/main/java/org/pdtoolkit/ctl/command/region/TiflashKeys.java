@@ -38,9 +38,11 @@ final class TiflashKeys {
     static CommandNode node() {
         return RegionCommand.withNoForward(
                         CommandNode.command(
-                                "invalid-tiflash-key",
-                                "Finds regions whose end key TiFlash cannot read.",
-                                TiflashKeys::run))
+                                        "invalid-tiflash-key",
+                                        "Finds regions whose end key TiFlash cannot read.",
+                                        TiflashKeys::run)
+                                .readsBundle()
+                                .schema("region invalid-tiflash-key"))
                 .option("--limit", "N", "regions per request; " + LIMIT + " is the default")
                 .flag("--auto-fix", "merge each such region with the next one")
                 .example("pdctl region invalid-tiflash-key");

@@ -29,6 +29,8 @@ public final class ExplainCommand {
                                         "region",
                                         "Shows each checker's decision for a region.",
                                         call -> explain(call, "region"))
+                                .needsCluster()
+                                .schema("explain")
                                 .argument("ID", "the region id")
                                 .example("pdctl explain region 2"))
                 .with(
@@ -37,6 +39,8 @@ public final class ExplainCommand {
                                         "Shows whether leaders and peers can move to or"
                                                 + " from a store.",
                                         call -> explain(call, "store"))
+                                .readsBundle()
+                                .schema("explain")
                                 .about(
                                         "For an Offline store, also shows what is left"
                                                 + " to drain and why it does not move.")

@@ -33,6 +33,7 @@ public final class OperatorCommand {
                                         "show",
                                         "Lists the running operators.",
                                         OperatorCommand::show)
+                                .collected()
                                 .optional("KIND", "only operators of this kind", KINDS)
                                 .example("pdctl operator show"))
                 .with(
@@ -40,6 +41,7 @@ public final class OperatorCommand {
                                         "check",
                                         "Shows the latest operator of a region.",
                                         OperatorCommand::check)
+                                .readsBundle()
                                 .optional(
                                         "REGION",
                                         "the region id; default: all running operators",

@@ -44,6 +44,7 @@ final class OperatorHistoryCommand {
                         "history",
                         "Lists the operators that have ended.",
                         OperatorHistoryCommand::run)
+                .readsBundle()
                 .optional("SINCE", "a TIME; default: 10m", TimeOptions.EXAMPLES)
                 .about(
                         "For the last ten minutes of its term, the leader lists the latest operator"

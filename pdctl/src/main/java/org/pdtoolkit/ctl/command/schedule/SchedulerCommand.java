@@ -76,6 +76,7 @@ public final class SchedulerCommand {
         return CommandNode.group("scheduler", "Lists, adds, removes and configures schedulers.")
                 .with(
                         CommandNode.command("show", "Lists the schedulers.", SchedulerCommand::show)
+                                .collected("--status paused", "--status disabled")
                                 .option(
                                         "--status",
                                         "STATUS",
@@ -111,6 +112,7 @@ public final class SchedulerCommand {
                                         "describe",
                                         "Shows a scheduler's status, including why it is idle.",
                                         SchedulerCommand::describe)
+                                .readsBundle()
                                 .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
                                 .example("pdctl scheduler describe balance-region-scheduler"));
     }
@@ -275,6 +277,7 @@ public final class SchedulerCommand {
                         "config",
                         "Shows or changes a scheduler's settings.",
                         SchedulerCommand::configure)
+                .readsBundle()
                 .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
                 .varargs("show | set KEY VALUE | ...", "the action; default: show")
                 .dashedArguments()

@@ -35,6 +35,8 @@ public final class SnapshotCommand {
                                         "save",
                                         "Saves a snapshot of the replicated data to a file.",
                                         SnapshotCommand::save)
+                                .needsCluster()
+                                .schema("snapshot save")
                                 .argument(
                                         "FILE",
                                         "the file to create or replace",

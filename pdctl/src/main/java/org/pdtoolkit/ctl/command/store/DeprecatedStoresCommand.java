@@ -18,8 +18,10 @@ public final class DeprecatedStoresCommand {
                                         "show",
                                         "store",
                                         call -> ApiCommands.show(call, "get the stores", STORES))
+                                .readsBundle()
                                 .with(
                                         old("limit", "store limit", StoreLimits::run)
+                                                .readsBundle()
                                                 .varargs("TYPE", "add-peer or remove-peer")))
                 .with(
                         CommandNode.group("set", "Deprecated; use 'store limit all'.")

@@ -24,12 +24,14 @@ public final class LabelCommand {
     public static CommandNode node() {
         return ApiCommands.node(
                         "label", "Lists the labels of all stores.", "get the labels", LABELS)
+                .collected()
                 .example("pdctl label")
                 .with(
                         CommandNode.command(
                                         "store",
                                         "Lists the stores with a label.",
                                         LabelCommand::stores)
+                                .readsBundle()
                                 .optional(
                                         "KEY",
                                         "a regular expression for the label key",
@@ -45,6 +47,8 @@ public final class LabelCommand {
                                         "Shows the label level that isolates each"
                                                 + " region's replicas.",
                                         LabelCommand::isolation)
+                                .readsBundle()
+                                .schema("label isolation")
                                 .optional(
                                         "KEY",
                                         "only regions isolated at this label",

@@ -31,9 +31,11 @@ final class OkToStopCommand {
     static CommandNode node() {
         CommandNode node =
                 CommandNode.command(
-                        "ok-to-stop",
-                        "Checks that every region keeps a quorum if stores stop.",
-                        OkToStopCommand::run);
+                                "ok-to-stop",
+                                "Checks that every region keeps a quorum if stores stop.",
+                                OkToStopCommand::run)
+                        .readsBundle()
+                        .schema("store ok-to-stop");
         return StoreSelection.addTiflashFlag(StoreSelection.addTo(node))
                 .flag(NO_WAIT, "do not wait; may miss a failure of the last 15 s")
                 .about(

@@ -38,6 +38,7 @@ public final class StoreCommand {
 
     public static CommandNode node() {
         return CommandNode.command("store", "Shows one store, or all.", StoreCommand::show)
+                .collected()
                 .optional(
                         "ID",
                         "the store id; default: all except tombstones",
@@ -49,6 +50,7 @@ public final class StoreCommand {
                                         "check",
                                         "Lists the stores in a given state.",
                                         StoreCommand::check)
+                                .readsBundle()
                                 .argument(
                                         "STATE",
                                         "up, offline, tombstone, disconnected or down",

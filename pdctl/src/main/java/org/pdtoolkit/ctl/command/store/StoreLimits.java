@@ -35,6 +35,7 @@ final class StoreLimits {
                         "limit",
                         "Shows or sets store limits, in peers per minute.",
                         StoreLimits::run)
+                .collected()
                 .varargs(
                         "[ID|all] [KEY VALUE...] [RATE] [TYPE]", "without a rate, shows the limits")
                 .flag("--force", "allow a rate above " + RATE_FOR_ALL_MAX + " for all")

@@ -43,6 +43,8 @@ final class StoreMaintenanceCommand {
                         "maintenance",
                         "Lists the stores in maintenance.",
                         StoreMaintenanceCommand::list)
+                .collected()
+                .schema("store maintenance")
                 .about("A store in maintenance leads no region, and may be stopped at any moment.")
                 .example("pdctl store maintenance")
                 .with(beginNode())
@@ -52,7 +54,11 @@ final class StoreMaintenanceCommand {
     private static CommandNode beginNode() {
         CommandNode node =
                 CommandNode.command(
-                        "begin", "Prepares stores for a stop.", StoreMaintenanceCommand::begin);
+                                "begin",
+                                "Prepares stores for a stop.",
+                                StoreMaintenanceCommand::begin)
+                        .needsCluster()
+                        .schema("success");
         MaintenanceSteps.addFlags(StoreSelection.addTo(node));
         return Poller.withLimit(node, WAIT)
                 .option(
@@ -76,7 +82,9 @@ final class StoreMaintenanceCommand {
     private static CommandNode endNode() {
         CommandNode node =
                 CommandNode.command(
-                        "end", "Returns stores to service.", StoreMaintenanceCommand::end);
+                                "end", "Returns stores to service.", StoreMaintenanceCommand::end)
+                        .needsCluster()
+                        .schema("success");
         return Poller.withLimit(StoreSelection.addTo(node), WAIT)
                 .flag(FORCE, "also end another user's exclusive maintenance, or that of a restart")
                 .flag(NOW, "do not wait, for example for a store that will not come back")

@@ -34,9 +34,11 @@ final class StoreRestartCommand {
     static CommandNode node() {
         CommandNode node =
                 CommandNode.command(
-                        "restart",
-                        "Restarts stores without losing a quorum.",
-                        StoreRestartCommand::run);
+                                "restart",
+                                "Restarts stores without losing a quorum.",
+                                StoreRestartCommand::run)
+                        .needsCluster()
+                        .schema("store restart");
         StoreSelection.addTo(node)
                 .option(EXEC, "COMMAND", "the shell command that restarts one store")
                 .option(

@@ -38,6 +38,8 @@ public final class TableCommand {
 
     public static CommandNode node() {
         return CommandNode.command("table", "Lists TiDB's tables, or shows one.", TableCommand::run)
+                .readsBundle()
+                .schema("table")
                 .optional(
                         "NAME", "DB to list its tables; DB.TABLE, or an id such as t45", List.of())
                 .option(
