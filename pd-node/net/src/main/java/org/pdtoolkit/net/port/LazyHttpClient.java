@@ -98,7 +98,7 @@ public final class LazyHttpClient {
                 || NetUtil.isValidIpV4Address(parts.group(2))
                 || parts.group(2).startsWith("[")
                 || client.proxy().isPresent()) {
-            return client.sendAsync(request.uri(uri).build(), body);
+            return DetachedResponse.send(client, request.uri(uri).build(), body);
         }
         Exchange<T> exchange = new Exchange<>(uri, parts.toMatchResult(), request, body);
         LOOKUPS.execute(() -> exchange.start(names), exchange.result);
@@ -168,7 +168,8 @@ public final class LazyHttpClient {
             try {
                 attempt =
                         address.equals(first) && uri.getHost() != null
-                                ? client("").sendAsync(request.copy().uri(uri).build(), body)
+                                ? DetachedResponse.send(
+                                        client(""), request.copy().uri(uri).build(), body)
                                 : sendTo(address);
             } catch (IllegalArgumentException e) {
                 result.completeExceptionally(e);
@@ -212,7 +213,7 @@ public final class LazyHttpClient {
             // the address.
             boolean named = uri.getScheme().equals("https") && uri.getHost() != null;
             String serverName = named ? uri.getHost().replaceFirst("\\.$", "") : "";
-            return client(serverName).sendAsync(addressed.build(), body);
+            return DetachedResponse.send(client(serverName), addressed.build(), body);
         }
     }
 

@@ -7,12 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +67,49 @@ class LazyHttpClientTest {
         try (ClientPort port = listen(number, Optional.empty())) {
             assertEquals("/a?b=%2F", post(client, url).get().body());
             assertEquals(1, port.openConnections());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.2", "localhost"})
+    void anIdleConnectionKeepsNoResponseBody(String host) throws Exception {
+        LazyHttpClient client = new LazyHttpClient(Await.LIMIT, builder -> {});
+        int number = Ports.free(1);
+        try (ClientPort port = listen(number, Optional.empty())) {
+            WeakReference<String> body =
+                    new WeakReference<>(post(client, "http://" + host + ":" + number).get().body());
+
+            Await.value(
+                    "the collection of the body",
+                    Duration.ofMillis(100),
+                    () -> {
+                        System.gc();
+                        return body.refersTo(null);
+                    },
+                    collected -> collected);
+
+            assertEquals(1, port.openConnections());
+            Reference.reachabilityFence(client);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.2", "localhost"})
+    void cancellingARequestClosesItsConnection(String host) throws Exception {
+        LazyHttpClient client = new LazyHttpClient(Await.LIMIT, builder -> {});
+        try (ServerSocket server =
+                new ServerSocket(Ports.free(1), 1, InetAddress.getByName("127.0.0.2"))) {
+            CompletableFuture<?> response =
+                    post(client, "http://" + host + ":" + server.getLocalPort());
+            try (Socket connection = server.accept()) {
+                connection.setSoTimeout(Await.MILLIS);
+                assertEquals('P', connection.getInputStream().read());
+
+                response.cancel(true);
+
+                connection.getInputStream().readAllBytes();
+                assertEquals(-1, connection.getInputStream().read());
+            }
         }
     }
 
