@@ -29,12 +29,12 @@ class BalanceWaitTest {
     BalanceWaitTest() {
         Stream.of(
                         "config/schedule",
-                        "config/replicate",
                         "stats/region",
                         "regions/check/miss-peer",
                         "regions/check/down-peer",
                         "regions/check/extra-peer")
                 .forEach(path -> pages.put(path, "{}"));
+        pages.put("config/replicate", "{'enable-placement-rules':'true'}");
         pages.put("operators", "[]");
         pages.put("config/temporary", "[]");
         pages.put("config/rules", "[{'location_labels':['zone']}]");
