@@ -16,6 +16,7 @@ import importlib.util
 import json
 import os
 import re
+import select
 import shlex
 import socket
 import subprocess
@@ -87,9 +88,11 @@ class PdctlRelay:
         os.dup2(2, 1)
         os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
 
-    def run(self, arguments, environment):
+    def run(self, arguments, environment, timeout):
         print(json.dumps({"arguments": arguments, "environment": environment}),
               file=self.requests, flush=True)
+        if not select.select([self.responses], [], [], timeout)[0]:
+            raise subprocess.TimeoutExpired(arguments, timeout)
         done = json.loads(self.responses.readline())
         return subprocess.CompletedProcess(
             arguments, done["exitCode"], done["out"].encode(), done["err"].encode())
@@ -180,7 +183,7 @@ def play_http(job, shared):
         # The commands for rules use files in the working directory, which only a process has.
         if "placement-rules" in command or "input" in options:
             return subprocess.run(command, **options)
-        return job.relay.run(command[len(job.client):], options["env"])
+        return job.relay.run(command[len(job.client):], options["env"], options["timeout"])
 
     shared.Seeder = Seeder
     shared.subprocess = SimpleNamespace(**dict(vars(subprocess), run=run_pdctl))
