@@ -402,7 +402,11 @@ public final class PeerTransport implements PeerNetwork {
             return;
         }
         closed = true;
-        listeners.forEach(Channel::close);
+        // Wait, because a loop that is shutting down refuses a connection that a listener accepts
+        // meanwhile, and Netty logs a stack trace for it.
+        for (Channel listener : listeners) {
+            listener.close().awaitUninterruptibly(STOP_SECONDS, TimeUnit.SECONDS);
+        }
         peers.values()
                 .forEach(
                         peer -> {
