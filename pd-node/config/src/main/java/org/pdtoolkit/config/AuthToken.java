@@ -56,8 +56,12 @@ public record AuthToken(
         String ttl = options.get("ttl");
         return new AuthToken(
                 method,
-                Optional.ofNullable(options.get("pub-key")).map(Path::of),
-                Optional.ofNullable(options.get("priv-key")).map(Path::of),
+                file(options.get("pub-key")),
+                file(options.get("priv-key")),
                 ttl == null ? TTL_MILLIS : ConfigDuration.parseMillis(ttl));
+    }
+
+    private static Optional<Path> file(String name) throws ConfigValueException {
+        return name == null ? Optional.empty() : Optional.of(ConfigType.parsePath(name));
     }
 }

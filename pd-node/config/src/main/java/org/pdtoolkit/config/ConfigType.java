@@ -64,6 +64,20 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
         return new ConfigType<>(placeholder + "[,...]", "", CommaList::items);
     }
 
+    /** A list whose items may name files. */
+    static ConfigType<List<String>> pathList(String placeholder) {
+        return new ConfigType<>(
+                placeholder + "[,...]",
+                "",
+                text -> {
+                    List<String> items = CommaList.items(text);
+                    for (String item : items) {
+                        parsePath(item);
+                    }
+                    return items;
+                });
+    }
+
     static ConfigType<String> semanticVersion() {
         return new ConfigType<>(
                 "VERSION",
@@ -188,22 +202,21 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
     }
 
     static ConfigType<Path> path(String placeholder) {
-        return new ConfigType<>(
-                placeholder,
-                "",
-                text -> {
-                    try {
-                        return Path.of(text);
-                    } catch (InvalidPathException e) {
-                        throw new ConfigValueException(
-                                "expected a path, got \""
-                                        + text
-                                        + "\": "
-                                        + e.getReason()
-                                        + ". Non-ASCII characters require a UTF-8 locale, such"
-                                        + " as LC_ALL=C.UTF-8");
-                    }
-                });
+        return new ConfigType<>(placeholder, "", ConfigType::parsePath);
+    }
+
+    static Path parsePath(String text) throws ConfigValueException {
+        try {
+            return Path.of(text);
+        } catch (InvalidPathException e) {
+            throw new ConfigValueException(
+                    "expected a path, got \""
+                            + text
+                            + "\": "
+                            + e.getReason()
+                            + ". Non-ASCII characters require a UTF-8 locale, such"
+                            + " as LC_ALL=C.UTF-8");
+        }
     }
 
     static ConfigType<Boolean> bool() {

@@ -79,7 +79,7 @@ public final class EtcdKeys {
                     .register(LIST::add);
 
     static final ConfigKey<List<String>> LOG_OUTPUTS =
-            key("log-outputs", ConfigType.stringList("TARGET"), Group.LOG)
+            key("log-outputs", ConfigType.pathList("TARGET"), Group.LOG)
                     .alias("log-output")
                     .doc(
                             "Log destinations, as in etcd; an alternative to log-file."
@@ -109,7 +109,7 @@ public final class EtcdKeys {
     /** Returns the first file among the log outputs. */
     static Optional<Path> logFile(NodeConfig config) {
         return config.find(LOG_OUTPUTS).orElse(List.of()).stream()
-                .filter(target -> !STREAMS.contains(target) && target.indexOf(0) < 0)
+                .filter(target -> !STREAMS.contains(target))
                 .findFirst()
                 .map(Path::of);
     }

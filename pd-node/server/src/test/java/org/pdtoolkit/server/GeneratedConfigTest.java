@@ -1,6 +1,7 @@
 package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -16,6 +17,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.config.ConfigKey;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.ConfigSchema;
@@ -137,6 +140,16 @@ class GeneratedConfigTest {
     @Test
     void badValues() {
         ParserFuzz.run(500, ALLOCATED_BYTES_MAX, this::load);
+    }
+
+    /** Half of a surrogate pair, which a YAML escape can produce, is in no file name. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--log-outputs=", "--auth-token=jwt,sign-method=RS256,pub-key="})
+    void aNameThatIsNoPathIsRefused(String flag) {
+        LoadResult result = ConfigLoader.load(new String[] {flag + (char) 0xD800}, Map.of());
+
+        String error = assertInstanceOf(LoadResult.Exit.class, result).stderrText();
+        assertTrue(error.contains("expected a path"), error);
     }
 
     @Test
