@@ -29,8 +29,10 @@ final class TargetInvariant {
         }
         for (Peer peer : leaders) {
             StoreAssessment store = cluster.assess(peer.storeId());
-            if (store.leaderObstacle() != null && !hasNoChoice(cluster, region)) {
-                return "a leader goes to store " + store.id() + ", which is " + store;
+            StoreAssessment judged = areAllFull(cluster) ? store.without(State.FULL) : store;
+            if (judged.leaderObstacle() != null && !hasNoChoice(cluster, region)) {
+                return "a leader goes to store %d, which is %s; the peers are %s"
+                        .formatted(store.id(), store, describePeers(cluster, region));
             }
         }
         for (Command.PeerChange change : changes) {
@@ -42,6 +44,25 @@ final class TargetInvariant {
             }
         }
         return null;
+    }
+
+    /** Returns whether every connected store is full. Leaders then still move between them. */
+    private static boolean areAllFull(Cluster cluster) {
+        return cluster.stores().all().stream()
+                .map(cluster::assess)
+                .allMatch(store -> !store.connected() || store.outOfSpace());
+    }
+
+    private static List<String> describePeers(Cluster cluster, Region region) {
+        return region.peers().stream()
+                .map(
+                        peer ->
+                                peer.storeId()
+                                        + " "
+                                        + peer.role()
+                                        + " "
+                                        + cluster.assess(peer.storeId()))
+                .toList();
     }
 
     /** Returns whether the leader is being demoted, and no remaining voter may take over. */

@@ -116,7 +116,8 @@ final class PlainFiles {
                 flaw != Flaw.CHECKSUM_NOT_COMPARED
                         && !(flaw == Flaw.SNAPSHOT_DAMAGE_HANDED_OUT
                                 && name.endsWith(PlainSnapshots.SUFFIX));
-        if (length < 0 || checked && ByteBuffer.wrap(bytes).getInt(length) != crc(bytes, length)) {
+        // No file is empty, and four zero bytes would pass as an empty one with its checksum.
+        if (length <= 0 || checked && ByteBuffer.wrap(bytes).getInt(length) != crc(bytes, length)) {
             throw Fuse.corrupt(file, 0, "a wrong checksum", "the checksum of the content");
         }
         return Bytes.copyOf(bytes, 0, length).toArray();
