@@ -66,7 +66,7 @@
     <re2j.version>1.8</re2j.version>
     <tikv-client.version>3.3.5</tikv-client.version>
 
-    <!-- Tests tagged "long" run only in the long mode of scripts/test, which sets this to an unused tag. -->
+    <!-- scripts/test sets this to an unused tag for all long tests, and to "timing" for a slice of them. -->
     <test.excluded.groups>long</test.excluded.groups>
     <!-- The tags that "mvn test" leaves out. -->
     <test.unit.excluded.groups>slow,long</test.unit.excluded.groups>

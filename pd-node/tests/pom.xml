@@ -19,6 +19,8 @@
     <!-- One fork can compute while the other waits for its nodes. With more forks on two cores, nodes
          get too little CPU to keep their leases. -->
     <test.process.forks>2</test.process.forks>
+    <!-- A part without tests is an error, except in a slice of the long tests. -->
+    <test.required>true</test.required>
     <test.without.jars>**/structure/*Test.java, **/docs/*Test.java, **/report/*Test.java,
       **/ResourceReportTest.java, **/SoakChecksTest.java, **/DeviationsTest.java</test.without.jars>
     <test.smoke>**/SmokeTest.java</test.smoke>
@@ -137,7 +139,7 @@
           <reportsDirectory>${project.build.directory}/surefire-reports/${test.part}</reportsDirectory>
           <summaryFile>${project.build.directory}/surefire-reports/${test.part}/failsafe-summary.xml</summaryFile>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-          <failIfNoTests>true</failIfNoTests>
+          <failIfNoTests>${test.required}</failIfNoTests>
           <trimStackTrace>true</trimStackTrace>
           <classpathDependencyExcludes>
             <classpathDependencyExclude>org.tikv:tikv-client-java</classpathDependencyExclude>

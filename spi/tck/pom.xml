@@ -30,6 +30,13 @@
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
     </dependency>
+    <!-- Selects the slice of the long tests. -->
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-test-support</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

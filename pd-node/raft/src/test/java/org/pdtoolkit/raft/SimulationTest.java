@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.tests.support.Seeds;
 
 /**
  * Tests that groups under faults keep the invariants of {@link ClusterCheck} and converge once the
@@ -34,7 +35,11 @@ class SimulationTest {
                     """)
     void staysSafeUnderFaultsAndHealsAfterwards(
             int voters, boolean async, boolean membership, int seeds) {
-        runAll(voters, async, membership, Integer.getInteger("raft.seeds", seeds));
+        runAll(
+                voters,
+                async,
+                membership,
+                new Seeds(1, Integer.getInteger("raft.seeds", seeds), false));
     }
 
     @ParameterizedTest
@@ -60,21 +65,23 @@ class SimulationTest {
     @Test
     @Tag("long")
     void staysSafeForManySeeds() {
-        runAll(3, false, true, 5_000);
-        runAll(3, true, true, 5_000);
-        runAll(5, false, true, 5_000);
+        Seeds seeds = Seeds.ofLongRun(1, 5_000);
+        runAll(3, false, true, seeds);
+        runAll(3, true, true, seeds);
+        runAll(5, false, true, seeds);
     }
 
-    private static void runAll(int voters, boolean async, boolean membership, int seeds) {
-        Integer only = Integer.getInteger("raft.seed");
+    private static void runAll(int voters, boolean async, boolean membership, Seeds seeds) {
+        int first = Integer.getInteger("raft.seed", Math.toIntExact(seeds.first()));
+        int count = Integer.getInteger("raft.seed") == null ? seeds.count() : 1;
         int leaderships = 0;
         int stuck = 0;
-        for (int seed = only == null ? 1 : only; seed <= (only == null ? seeds : only); seed++) {
+        for (int seed = first; seed < first + count; seed++) {
             int result = run(seed, voters, async, membership);
             leaderships += Math.max(result, 0);
             stuck += result == STUCK ? 1 : 0;
         }
-        assertTrue(stuck <= (membership ? 1 + seeds / 30 : 0), stuck + " groups are stuck");
+        assertTrue(stuck <= (membership ? 1 + seeds.count() / 30 : 0), stuck + " groups are stuck");
         // Guard against a vacuous pass, in which no leader was elected or no entry was applied.
         assertTrue(leaderships > 0, "no leader in any run");
     }

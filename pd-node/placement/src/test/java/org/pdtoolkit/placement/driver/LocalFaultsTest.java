@@ -15,6 +15,7 @@ import org.pdtoolkit.placement.sim.AllocatedRanges;
 import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
+import org.pdtoolkit.tests.support.Seeds;
 
 /**
  * Runs six members in three datacentres under random faults: crashes, pauses, partitions of a
@@ -61,7 +62,8 @@ class LocalFaultsTest {
     @Test
     @Tag("long")
     void invariantsHoldInALongRun() {
-        for (long seed = 1_000_000; seed < 1_001_000; seed++) {
+        Seeds seeds = Seeds.ofLongRun(1_000_000, 1_000);
+        for (long seed = seeds.first(); seed < seeds.end(); seed++) {
             run(seed, 120);
         }
     }

@@ -17,6 +17,7 @@ import org.pdtoolkit.placement.sim.AllocatedRanges;
 import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
+import org.pdtoolkit.tests.support.Seeds;
 
 /**
  * Runs three placement drivers on one KV store under random faults. Checks after every event that
@@ -60,7 +61,8 @@ class RandomFaultsTest {
     @Test
     @Tag("long")
     void invariantsHoldInALongRun() {
-        for (long seed = 1_000_000; seed < 1_005_000; seed++) {
+        Seeds seeds = Seeds.ofLongRun(1_000_000, 5_000);
+        for (long seed = seeds.first(); seed < seeds.end(); seed++) {
             try {
                 new Run(seed).run(120);
             } catch (AssertionError | RuntimeException failure) {

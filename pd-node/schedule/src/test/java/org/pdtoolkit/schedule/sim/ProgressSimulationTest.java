@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.tests.support.Seeds;
 
 /** Runs {@link ProgressSimulation}. {@code -Dsim.first} and {@code -Dsim.seeds} select seeds. */
 class ProgressSimulationTest {
@@ -27,9 +28,13 @@ class ProgressSimulationTest {
     }
 
     private static void finish(int seeds, boolean twoSites) {
-        long first = Long.getLong("sim.first", 1);
+        finish(new Seeds(1, seeds, false), twoSites);
+    }
+
+    private static void finish(Seeds seeds, boolean twoSites) {
+        long first = Long.getLong("sim.first", seeds.first());
         List<String> violations =
-                LongStream.range(first, first + Long.getLong("sim.seeds", seeds))
+                LongStream.range(first, first + Long.getLong("sim.seeds", seeds.count()))
                         .mapToObj(seed -> ProgressSimulation.violation(seed, twoSites))
                         .filter(Objects::nonNull)
                         .toList();
@@ -75,7 +80,7 @@ class ProgressSimulationTest {
     @Test
     @Tag("long")
     void thousandsOfSeedsFinish() {
-        finish(2_000);
-        finish(400, true);
+        finish(Seeds.ofLongRun(1, 2_000), false);
+        finish(Seeds.ofLongRun(1, 400), true);
     }
 }

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.tests.support.Seeds;
 
 /** Runs {@link Simulation} with many seeds. */
 class SimulationTest {
@@ -17,7 +18,11 @@ class SimulationTest {
      * or null if there is none. Called on code into which a {@link PlantedBug} was injected.
      */
     static String firstViolation(int seeds) {
-        for (long seed = 0; seed < seeds; seed++) {
+        return firstViolationIn(new Seeds(0, seeds, false));
+    }
+
+    private static String firstViolationIn(Seeds seeds) {
+        for (long seed = seeds.first(); seed < seeds.end(); seed++) {
             String violation = Simulation.violation(seed);
             if (violation != null) {
                 return violation;
@@ -50,6 +55,6 @@ class SimulationTest {
     @Test
     @Tag("long")
     void thousandsOfSeedsAreFine() {
-        assertNull(firstViolation(MANY_SEEDS));
+        assertNull(firstViolationIn(Seeds.ofLongRun(0, MANY_SEEDS)));
     }
 }

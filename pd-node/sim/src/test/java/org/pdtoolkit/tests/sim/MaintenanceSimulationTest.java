@@ -6,6 +6,7 @@ import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.tests.support.Seeds;
 
 /** Runs the simulation of rolling store restarts with several seeds. */
 @Tag("slow")
@@ -49,7 +50,8 @@ class MaintenanceSimulationTest {
     @Test
     @Tag("long")
     void noRegionLosesItsQuorumForLong() {
-        runner.runAll(1_000_000, LONG_SEEDS);
-        runner.requireReached(REACHED, LONG_SEEDS / 2);
+        Seeds seeds = Seeds.ofLongRun(1_000_000, LONG_SEEDS);
+        runner.runAll(seeds);
+        runner.requireReached(REACHED, seeds, 2);
     }
 }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
+import org.pdtoolkit.tests.support.Seeds;
 
 /** Runs the simulation of whole servers and their operator with many seeds. */
 class OperatorSimulationTest {
@@ -83,12 +84,7 @@ class OperatorSimulationTest {
         }
         runner.runAll(FIRST, SEEDS);
         // Which seeds reach a rare action changes with the code, so further seeds are searched.
-        for (long seed = FIRST + SEEDS;
-                seed < FIRST + SEARCHED_SEEDS
-                        && ACTIONS.stream().anyMatch(action -> runner.count(action) == 0);
-                seed++) {
-            runner.run(seed);
-        }
+        runner.search(ACTIONS, FIRST + SEEDS, SEARCHED_SEEDS - SEEDS);
         runner.requireReached(ACTIONS, 1);
     }
 
@@ -102,9 +98,10 @@ class OperatorSimulationTest {
     @Tag("slow")
     @Tag("long")
     void invariantsHoldForLong() {
-        runner.runAll(1, LONG_SEEDS);
-        runner.requireReached(ACTIONS, LONG_SEEDS / 40);
-        runner.requireReached(RARE, LONG_SEEDS / 200);
+        Seeds seeds = Seeds.ofLongRun(1, LONG_SEEDS);
+        runner.runAll(seeds);
+        runner.requireReached(ACTIONS, seeds, 40);
+        runner.requireReached(RARE, seeds, 200);
     }
 
     /** The empty directory gets the id of the initial member again, which the repair removed. */

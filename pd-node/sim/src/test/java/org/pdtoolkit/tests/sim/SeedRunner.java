@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import org.pdtoolkit.tests.support.Seeds;
 
 /** Runs a {@link Scenario} with many seeds, and adds up what happened in the runs. */
 final class SeedRunner {
@@ -16,6 +17,9 @@ final class SeedRunner {
 
     /** Stop after this many failures, because one bug usually fails many seeds. */
     private static final int FAILURES_MAX = 10;
+
+    /** A search tries this many times the runs that an activity needs on average. */
+    private static final int SEARCH_FACTOR = 10;
 
     private final Class<?> test;
     private final LongFunction<Scenario> scenarios;
@@ -39,6 +43,30 @@ final class SeedRunner {
     void requireReached(List<String> activities, long times) {
         List<String> missed = activities.stream().filter(what -> count(what) < times).toList();
         assertEquals(List.of(), missed, "activities that happened fewer than " + times + " times");
+    }
+
+    /**
+     * Fails unless each activity has happened once in {@code runs} runs on average. Fresh seeds are
+     * too few for an average, so the following seeds are searched until each has happened once.
+     */
+    void requireReached(List<String> activities, Seeds seeds, int runs) {
+        if (seeds.fresh()) {
+            search(activities, seeds.end(), SEARCH_FACTOR * runs);
+        }
+        requireReached(activities, seeds.fresh() ? 1 : seeds.count() / runs);
+    }
+
+    /** Runs up to {@code count} seeds, until each activity has happened. */
+    void search(List<String> activities, long first, int count) {
+        for (long seed = first;
+                seed < first + count && activities.stream().anyMatch(what -> count(what) == 0);
+                seed++) {
+            run(seed);
+        }
+    }
+
+    void runAll(Seeds seeds) {
+        runAll(seeds.first(), seeds.count());
     }
 
     void runAll(long first, int count) {

@@ -8,6 +8,7 @@ import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.tests.support.Seeds;
 
 /** Runs the simulation of whole servers with many seeds. */
 class ServerSimulationTest {
@@ -87,9 +88,10 @@ class ServerSimulationTest {
     @Tag("slow")
     @Tag("long")
     void invariantsHoldForLong() {
-        runner.runAll(LONG_FIRST, LONG_SEEDS);
-        runner.requireReached(FREQUENT, LONG_SEEDS / 2);
-        runner.requireReached(RARE, LONG_SEEDS / 50);
+        Seeds seeds = Seeds.ofLongRun(LONG_FIRST, LONG_SEEDS);
+        runner.runAll(seeds);
+        runner.requireReached(FREQUENT, seeds, 2);
+        runner.requireReached(RARE, seeds, 50);
     }
 
     @Test

@@ -16,6 +16,7 @@ import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.EtcdKeys;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.tests.support.Seeds;
 
 /** Runs the cluster simulation with many seeds. */
 class SimulationTest {
@@ -94,8 +95,8 @@ class SimulationTest {
     @Tag("slow")
     @Tag("long")
     void promisesHoldForLong() {
-        runner.runAll(SEEDS + 1L, SEEDS);
-        runner.runAll(LONG_FIRST, LONG_SEEDS);
+        runner.runAll(Seeds.ofLongRun(SEEDS + 1L, SEEDS));
+        runner.runAll(Seeds.ofLongRun(LONG_FIRST, LONG_SEEDS));
     }
 
     /**

@@ -26,6 +26,7 @@ import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.Seeds;
 
 /**
  * Sends bursts to a leader, through a follower and through a proxy. {@code -Dburst.seed=N} sets the
@@ -49,7 +50,8 @@ class BurstTest {
     @ParameterizedTest(name = "TLS: {0}")
     @ValueSource(booleans = {false, true})
     void moreSeeds(boolean secure) throws Exception {
-        run(secure, FIRST_SEED + 1_000, 20 * SEEDS, List.of());
+        Seeds seeds = Seeds.ofLongRun(FIRST_SEED + 1_000, 20 * SEEDS);
+        run(secure, seeds.first(), seeds.count(), List.of());
     }
 
     @Tag("long")

@@ -53,6 +53,7 @@ class RollingUpgradeTest {
     /** Compares times, so it needs an otherwise idle machine. */
     @Test
     @Tag("long")
+    @Tag("timing")
     void noGapExceedsAPlannedTransfer() throws Exception {
         upgradeAndGoBack(true);
     }

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.tests.check.RegisterHistory;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Seeds;
 
 /**
  * Partitions real members with default settings, each in its own network namespace, and checks the
@@ -53,7 +54,7 @@ class PartitionTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void historiesHoldUnderManyPartitions(int members) {
-        runOnClientHost(members, 4);
+        runOnClientHost(members, Seeds.ofLongRun(1, 4).count());
     }
 
     /** A JVM cannot enter a namespace, so the scenario runs in a process on the last host. */

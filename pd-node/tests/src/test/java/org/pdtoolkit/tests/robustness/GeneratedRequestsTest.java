@@ -26,6 +26,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Seeds;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
@@ -99,7 +100,7 @@ class GeneratedRequestsTest {
     /**
      * Runs the short version of the test. It shares the machine with other tests and therefore uses
      * long election timeouts, so it misses shorter stalls of the consensus thread. The long version
-     * uses the default timeouts.
+     * uses the default timeouts, except in the slice that CI runs.
      */
     @Test
     @Tag("slow")
@@ -110,11 +111,13 @@ class GeneratedRequestsTest {
     @Test
     @Tag("long")
     void norDoesAnyOfAMillion() throws Exception {
+        Seeds batches = Seeds.ofLongRun(System.currentTimeMillis(), 50);
         run(
                 "norDoesAnyOfAMillion",
-                System.currentTimeMillis(),
-                Integer.getInteger("batches", 50),
-                Integer.getInteger("batch", 20_000));
+                batches.first(),
+                Integer.getInteger("batches", batches.count()),
+                Integer.getInteger("batch", 20_000),
+                batches.fresh() ? SmallCluster.SLOW_ELECTIONS : new String[0]);
     }
 
     private void run(String test, long defaultSeed, int batches, int batchSize, String... flags)
