@@ -96,6 +96,11 @@ public final class ConfigLoader {
         return new LoadResult.Exit(LoadResult.EXIT_OK, HelpText.version(announced), "");
     }
 
+    /** Returns the release of the toolkit, such as v0.7.0. */
+    public static String release() {
+        return HelpText.release();
+    }
+
     private LoadResult resolve(ClusterSettingsCheck check) {
         ConfigSchema.options().forEach(this::parse);
         derive();

@@ -1,13 +1,20 @@
 package org.pdtoolkit.member;
 
 import java.util.List;
+import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.RaftElection;
+import org.pdtoolkit.kv.group.RaftState;
+import org.pdtoolkit.member.disk.RaftLog;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.loop.ConsensusLoop;
+import org.pdtoolkit.raft.Role;
 
 /**
  * Implements {@link Consensus}, which gives the layers above this module access to the state of the
@@ -116,6 +123,47 @@ final class GroupView implements Consensus {
     @Override
     public boolean recentlyActive(long id) {
         return state.activePeers().contains(id);
+    }
+
+    @Override
+    public boolean isCaughtUp(long id) {
+        return state.caughtUpPeers().contains(id);
+    }
+
+    @Override
+    public boolean holdsRegions(long id) {
+        return state.peerHoldsRegions(id);
+    }
+
+    @Override
+    public void rankSuccessorsWith(Supplier<List<Member>> ranking) {
+        state.successors(ranking);
+    }
+
+    @Override
+    public RaftElection latestElection() {
+        return loop.trace().latest();
+    }
+
+    RaftState raftState(RaftLog log, long nowNanos) {
+        GroupState.SoftState soft = state.softState();
+        OptionalLong contact =
+                soft.role() == Role.LEADER
+                        ? OptionalLong.of(nowNanos)
+                        : loop.trace().lastContactNanos();
+        RaftLog.Position last = log.last();
+        return new RaftState(
+                isLearner()
+                        ? "learner"
+                        : soft.role().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                soft.term(),
+                log.vote(),
+                last.index(),
+                last.term(),
+                Math.max(state.committedIndex(), state.appliedIndex()),
+                state.appliedIndex(),
+                log.snapshotIndex(),
+                contact.stream().map(at -> Math.max(0, nowNanos - at) / 1_000_000L).findAny());
     }
 
     @Override

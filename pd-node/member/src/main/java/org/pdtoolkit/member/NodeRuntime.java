@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -23,6 +24,7 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
+import org.pdtoolkit.kv.group.RaftState;
 import org.pdtoolkit.kv.lease.LeaseIds;
 import org.pdtoolkit.kv.machine.KvLimits;
 import org.pdtoolkit.kv.machine.KvMachine;
@@ -501,6 +503,15 @@ public final class NodeRuntime implements AutoCloseable {
         return log.last();
     }
 
+    public RaftState raftState() {
+        return view.raftState(log, context.now());
+    }
+
+    /** Sets what this member reports to the leader about its regions. Must not block. */
+    public void reportRegions(BooleanSupplier held) {
+        state.holdsRegions(held);
+    }
+
     public long appliedIndex() {
         return state.appliedIndex();
     }
@@ -646,12 +657,13 @@ public final class NodeRuntime implements AutoCloseable {
         storage.close();
     }
 
-    /** Transfers the leadership, if this member leads and another is active. */
+    /** Transfers the leadership, if this member leads, to the best member that takes it. */
     public void resign() {
         if (state.softState().role() != Role.LEADER) {
             return;
         }
-        for (Member member : membership.members()) {
+        Stream<Member> all = membership.members().stream();
+        for (Member member : Stream.concat(state.successors().stream(), all).distinct().toList()) {
             if (member.id() == identity.memberId() || !view.recentlyActive(member.id())) {
                 continue;
             }

@@ -34,6 +34,14 @@ public interface PdLeadership {
         return false;
     }
 
+    /**
+     * Returns whether this node is not the PD leader, but is about to be or was a moment ago.
+     * Clients that reach it then must hear "not leader", whatever else is wrong.
+     */
+    default boolean isChangingLeader() {
+        return false;
+    }
+
     /** Returns the PD leader known to this node. Returns this node only while it is serving. */
     Optional<Member> leader();
 
@@ -61,6 +69,7 @@ public interface PdLeadership {
      *     Raft group
      * @param claimMillis time taken to acquire the leader key
      * @param prepareMillis time from acquiring the key until serving
+     * @param voting the Raft election; {@link Voting#NONE} in the records of earlier releases
      */
     record Election(
             long atMillis,
@@ -70,19 +79,20 @@ public interface PdLeadership {
             String cause,
             long leaderlessMillis,
             long claimMillis,
-            long prepareMillis) {
-
-        /** Returns a copy with a different cause. */
-        public Election withCause(String other) {
+            long prepareMillis,
+            Voting voting) {
+        /** Returns a copy with a different cause and voting. */
+        public Election with(String otherCause, Voting otherVoting) {
             return new Election(
                     atMillis,
                     term,
                     leader,
                     previous,
-                    other,
+                    otherCause,
                     leaderlessMillis,
                     claimMillis,
-                    prepareMillis);
+                    prepareMillis,
+                    otherVoting);
         }
     }
 
@@ -102,15 +112,15 @@ public interface PdLeadership {
     CompletableFuture<Void> deleteLeaderPriority(long memberId);
 
     /**
-     * Stops serving and transfers Raft leadership to the named member. Does nothing if that is this
-     * member. Fails with MEMBER_NOT_FOUND or NOT_LEADER, or with STORE if the target cannot lead or
-     * did not take over; this member then campaigns again.
+     * Waits until the named member is ready, stops serving and transfers Raft leadership to it.
+     * Does nothing if that is this member. Fails with MEMBER_NOT_FOUND or NOT_LEADER, or with STORE
+     * if the target cannot lead, is not ready in time or did not take over.
      */
     CompletableFuture<Void> transferLeader(String memberName);
 
     /**
-     * Stops serving and transfers Raft leadership to any other member. Does nothing in a
-     * single-member cluster. Fails with NOT_LEADER or STORE, like {@link #transferLeader}.
+     * Like {@link #transferLeader}, to the member with the highest priority among those that are
+     * ready. Does nothing in a single-member cluster.
      */
     CompletableFuture<Void> resignLeader();
 }

@@ -124,6 +124,7 @@ record ClientListeners(NodePorts ports, LocalServices local, Optional<PdServices
     private static PdApi pdApi(NodeContext node, PlacementWiring leader) {
         return new PdApi(
                 leader.leadership(),
+                leader.driver().writes(),
                 leader.memberClient(),
                 node.config().name(),
                 node.runtime().consensus().memberId(),

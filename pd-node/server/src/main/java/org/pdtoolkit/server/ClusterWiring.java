@@ -37,7 +37,6 @@ import org.pdtoolkit.pdapi.grpc.region.HeartbeatStreams;
 import org.pdtoolkit.pdapi.grpc.region.SyncCalls;
 import org.pdtoolkit.pdapi.http.ClusterEndpoints;
 import org.pdtoolkit.pdapi.http.FailureEndpoints;
-import org.pdtoolkit.pdapi.http.member.ReadyEndpoints;
 import org.pdtoolkit.pdapi.metrics.ClusterMetrics;
 import org.pdtoolkit.pdapi.metrics.HeartbeatMetrics;
 import org.pdtoolkit.pdapi.metrics.ReplicationMetrics;
@@ -252,15 +251,15 @@ final class ClusterWiring implements Wiring {
         return readPool;
     }
 
-    /** Reports whether the cluster is bootstrapped and the stored regions are loaded. */
-    CompletionStage<ReadyEndpoints.LoadState> readiness() {
+    boolean hasLoadedStoredRegions() {
+        return disk.loaded().isDone();
+    }
+
+    /** Reads from this member's replica of the store whether the cluster is bootstrapped. */
+    CompletionStage<Boolean> isBootstrapped() {
         return placement
                 .read(Op.Range.of(placement.key(KeyPath.CLUSTER)).asSerializable())
-                .handle(
-                        (found, failure) ->
-                                new ReadyEndpoints.LoadState(
-                                        failure == null && found.first() != null,
-                                        disk.loaded().isDone()));
+                .handle((found, failure) -> failure == null && found.first() != null);
     }
 
     ClusterTimestamps timestamps() {

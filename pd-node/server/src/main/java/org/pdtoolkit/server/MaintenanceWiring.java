@@ -22,10 +22,16 @@ final class MaintenanceWiring implements Wiring {
 
     private final PlacementWiring placement;
     private final ClusterWiring cluster;
+    private final RegionWiring regions;
     private final HealthChecks health;
     private final RestoreMarkers markers;
 
-    MaintenanceWiring(PlacementWiring placement, ClusterWiring cluster, HealthChecks health) {
+    MaintenanceWiring(
+            PlacementWiring placement,
+            ClusterWiring cluster,
+            RegionWiring regions,
+            HealthChecks health) {
+        this.regions = regions;
         this.placement = placement;
         this.cluster = cluster;
         this.health = health;
@@ -40,7 +46,7 @@ final class MaintenanceWiring implements Wiring {
     @Override
     public List<HttpEndpoints> endpoints() {
         return List.of(
-                new ReadyEndpoints(health, cluster::readiness),
+                new ReadyEndpoints(health, regions::readiness),
                 new MaintenanceEndpoints(
                         new MaintenanceTasks(placement.kv(), SystemClock.INSTANCE::wallMillis)),
                 new RestoreEndpoints(

@@ -42,6 +42,7 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
         HistoryWiring history = new HistoryWiring(node);
         ClusterWiring cluster =
                 new ClusterWiring(node, placement.driver(), placement.store(), history.history());
+        RegionWiring regions = new RegionWiring(node, placement, cluster, history);
         List<Wiring> all =
                 List.of(
                         etcd,
@@ -50,7 +51,7 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
                         cluster,
                         new SettingsWiring(node, placement, cluster),
                         new StoreWiring(node, placement, cluster),
-                        new RegionWiring(node, placement, cluster, history),
+                        regions,
                         new HeatWiring(node, cluster, history),
                         new RuleWiring(placement, cluster),
                         new OperatorWiring(node, placement, cluster),
@@ -58,7 +59,7 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
                         new ReplicationWiring(node, placement, cluster),
                         new AccessWiring(node, placement, etcd.tokens()),
                         new ReloadWiring(reloader),
-                        new MaintenanceWiring(placement, cluster, etcd.checks()),
+                        new MaintenanceWiring(placement, cluster, regions, etcd.checks()),
                         new KeyspaceWiring(node, placement, cluster),
                         new DiagnosticsWiring(node),
                         new GcWiring(node, placement, cluster),

@@ -40,6 +40,7 @@ import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementEvent;
+import org.pdtoolkit.placement.WriteDrain;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 import org.pdtoolkit.server.observe.MeasuredKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
@@ -260,6 +261,11 @@ final class PlacementWiring implements Wiring {
     public void stop() {
         change.stop();
         try {
+            driver.writes()
+                    .close()
+                    .copy()
+                    .completeOnTimeout(null, WriteDrain.WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                    .get();
             driver.stop().get(STEP_DOWN_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("failed to resign the PD leadership: {}", e.toString());

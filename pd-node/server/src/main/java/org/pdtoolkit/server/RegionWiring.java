@@ -8,6 +8,7 @@ import org.pdtoolkit.cluster.operator.RegionRequests;
 import org.pdtoolkit.cluster.region.BucketReports;
 import org.pdtoolkit.cluster.region.HotRegionStorage;
 import org.pdtoolkit.cluster.region.RegionStatistics;
+import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.net.grpc.MemberChannels;
 import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -20,6 +21,8 @@ import org.pdtoolkit.pdapi.grpc.region.RegionCalls;
 import org.pdtoolkit.pdapi.grpc.region.RegionQueryMetrics;
 import org.pdtoolkit.pdapi.grpc.region.RegionSyncClient;
 import org.pdtoolkit.pdapi.grpc.region.SyncCalls;
+import org.pdtoolkit.pdapi.http.member.RaftEndpoints;
+import org.pdtoolkit.pdapi.http.member.ReadyEndpoints;
 import org.pdtoolkit.pdapi.http.region.CacheEndpoints;
 import org.pdtoolkit.pdapi.http.region.HotEndpoints;
 import org.pdtoolkit.pdapi.http.region.HotHistoryEndpoints;
@@ -79,6 +82,39 @@ final class RegionWiring implements Wiring {
                         SystemClock.INSTANCE,
                         history.queries().executor());
         queries.register(node.metrics());
+        node.runtime().reportRegions(this::holdsRegions);
+    }
+
+    private boolean holdsRegions() {
+        return cluster.hasLoadedStoredRegions() && follower.holdsRegions();
+    }
+
+    /** Reports whether the cluster is bootstrapped and this member has the leader's regions. */
+    CompletionStage<ReadyEndpoints.LoadState> readiness() {
+        // Without the cluster id, the read cannot find the record of the bootstrap.
+        boolean identified = placement.cluster().clusterId() != 0;
+        return cluster.isBootstrapped()
+                .thenApply(
+                        found ->
+                                new ReadyEndpoints.LoadState(
+                                        found, found ? holdsRegions() : identified));
+    }
+
+    private RaftEndpoints raftEndpoints() {
+        String release = ConfigLoader.release();
+        return new RaftEndpoints(
+                node.runtime().consensus(),
+                placement.leadership(),
+                () ->
+                        new RaftEndpoints.Local(
+                                node.config().name(),
+                                release,
+                                node.config().storage(),
+                                node.runtime().raftState(),
+                                node.runtime().members().peers(),
+                                !bootstrapped || holdsRegions(),
+                                cluster.scheduling().regions().size()),
+                placement.driver()::succession);
     }
 
     @Override
@@ -108,6 +144,7 @@ final class RegionWiring implements Wiring {
         SystemClock clock = SystemClock.INSTANCE;
         GoTimes times = new GoTimes(clock::wallMillis, clock::monotonicMillis);
         return List.of(
+                raftEndpoints(),
                 new HotEndpoints(bootstrap, statistics, times),
                 new HotHistoryEndpoints(
                         bootstrap, hotHistory, history.queries(), clock::wallMillis),
@@ -153,7 +190,7 @@ final class RegionWiring implements Wiring {
 
     private void syncRegions() {
         if (!bootstrapped) {
-            cluster.readiness().thenAccept(state -> bootstrapped = state.bootstrapped());
+            cluster.isBootstrapped().thenAccept(found -> bootstrapped = found);
         }
         follower.tick(bootstrapped);
     }

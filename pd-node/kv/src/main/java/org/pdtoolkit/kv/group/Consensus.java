@@ -2,6 +2,7 @@ package org.pdtoolkit.kv.group;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * A client's view of the Raft group. Getters read immutable snapshots, so they may be called from
@@ -106,6 +107,27 @@ public interface Consensus {
      */
     default boolean recentlyActive(long memberId) {
         return true;
+    }
+
+    /** Returns whether a follower has the entries that this leader committed a moment ago. */
+    default boolean isCaughtUp(long memberId) {
+        return true;
+    }
+
+    /** Returns false unless a follower's latest report said that it has the leader's regions. */
+    default boolean holdsRegions(long memberId) {
+        return true;
+    }
+
+    /**
+     * Sets the order in which members are offered the leadership when this member stops, is removed
+     * or is stuck. The supplier must be thread-safe and must not block.
+     */
+    default void rankSuccessorsWith(Supplier<List<Member>> ranking) {}
+
+    /** Returns the Raft election that this member has won, or that is running. */
+    default RaftElection latestElection() {
+        return RaftElection.NONE;
     }
 
     /**

@@ -25,7 +25,8 @@ public final class RaftLog implements RaftStorage {
 
     private final LogStore store;
     private volatile AppliedState applied;
-    private HardState written;
+    private volatile HardState written;
+    private volatile long snapshotIndex;
     private volatile Position last;
 
     /** The term and index of a log entry. */
@@ -43,6 +44,7 @@ public final class RaftLog implements RaftStorage {
         long commit = Math.max(stored.commit(), Math.min(applied.index(), store.lastIndex()));
         this.written = new HardState(stored.term(), stored.vote(), commit);
         this.last = lastOf(store);
+        this.snapshotIndex = store.firstIndex() - 1;
     }
 
     private static Position lastOf(LogStore store) {
@@ -52,6 +54,16 @@ public final class RaftLog implements RaftStorage {
     /** Returns the position of the last persisted entry. Thread-safe. */
     public Position last() {
         return last;
+    }
+
+    /** Returns the member that this one has voted for in its term, or 0. Thread-safe. */
+    public long vote() {
+        return written.vote();
+    }
+
+    /** Returns the index before the first entry of the log. Thread-safe. */
+    public long snapshotIndex() {
+        return snapshotIndex;
     }
 
     @Override
@@ -153,12 +165,14 @@ public final class RaftLog implements RaftStorage {
         }
         store.reset(index, term, stored());
         last = new Position(term, index);
+        snapshotIndex = index;
     }
 
     /** Drops entries up to {@code index}, if there are any. */
     public void compact(long index) {
         if (index >= store.firstIndex() && index <= store.lastIndex()) {
             store.compact(index);
+            snapshotIndex = store.firstIndex() - 1;
         }
     }
 

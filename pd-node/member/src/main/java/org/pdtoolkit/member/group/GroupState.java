@@ -1,9 +1,13 @@
 package org.pdtoolkit.member.group;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.raft.Role;
 
 /**
@@ -30,6 +34,10 @@ public final class GroupState {
     private volatile boolean cutOff;
     private volatile boolean slow;
     private final Set<Long> cutOffPeers = ConcurrentHashMap.newKeySet();
+    private volatile Set<Long> caughtUpPeers = Set.of();
+    private final Set<Long> peersWithRegions = ConcurrentHashMap.newKeySet();
+    private volatile BooleanSupplier holdsRegions = () -> true;
+    private volatile Supplier<List<Member>> successors = List::of;
     private volatile long retainedLease;
     private volatile long leaderChanges;
     private volatile long committedIndex;
@@ -189,6 +197,46 @@ public final class GroupState {
         } else {
             cutOffPeers.remove(peer);
         }
+    }
+
+    /** Returns the members that have the entries which the leader committed a moment ago. */
+    public Set<Long> caughtUpPeers() {
+        return caughtUpPeers;
+    }
+
+    public void caughtUpPeers(Set<Long> caughtUp) {
+        caughtUpPeers = caughtUp;
+    }
+
+    /** Returns whether this member has the leader's regions. True without a PD service. */
+    public boolean holdsRegions() {
+        return holdsRegions.getAsBoolean();
+    }
+
+    public void holdsRegions(BooleanSupplier source) {
+        holdsRegions = source;
+    }
+
+    /** Returns whether a follower's latest response to this leader said it has the regions. */
+    public boolean peerHoldsRegions(long peer) {
+        return peersWithRegions.contains(peer);
+    }
+
+    public void peerHoldsRegions(long peer, boolean value) {
+        if (value) {
+            peersWithRegions.add(peer);
+        } else {
+            peersWithRegions.remove(peer);
+        }
+    }
+
+    /** Returns the preferred successors, best first. Empty without a PD service. */
+    public List<Member> successors() {
+        return successors.get();
+    }
+
+    public void successors(Supplier<List<Member>> ranking) {
+        successors = ranking;
     }
 
     /** Returns this member's history. The instance changes only when its value does. */

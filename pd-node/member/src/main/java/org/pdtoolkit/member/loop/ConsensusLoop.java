@@ -74,6 +74,7 @@ public final class ConsensusLoop implements Worker {
     private final ReadRounds reads;
     private final FollowerProgress followers;
     private final HistoryProposal history;
+    private final ElectionTrace trace;
 
     private final Set<CompletableFuture<Void>> transfers = ConcurrentHashMap.newKeySet();
     private volatile boolean running = true;
@@ -131,6 +132,7 @@ public final class ConsensusLoop implements Worker {
         this.proposals = new ProposalQueue(raft, rules, MAILBOX_MAX, state, apply);
         this.forwarded = new ForwardedProposals(context, raft, proposals, FORWARDED_MAX);
         this.followers = new FollowerProgress(context, raft, state);
+        this.trace = new ElectionTrace(raft.id(), context::now, promise, apply::nameOf);
         this.reads = new ReadRounds(context, raft);
         this.history = new HistoryProposal(state, log, apply.history().proposalIndex());
         this.fence =
@@ -216,6 +218,10 @@ public final class ConsensusLoop implements Worker {
     public boolean isAlive(long withinNanos) {
         return (installing || context.now() - tickedNanos <= withinNanos)
                 && stalls.hasProgressedWithin(withinNanos);
+    }
+
+    public ElectionTrace trace() {
+        return trace;
     }
 
     public StallDetector stalls() {
@@ -396,6 +402,7 @@ public final class ConsensusLoop implements Worker {
             return;
         }
         if (!promise.admits(message, context.now())) {
+            trace.onWithheld(message);
             pollFailover();
             return;
         }
@@ -430,6 +437,7 @@ public final class ConsensusLoop implements Worker {
 
     private void stepNow(Message message) {
         boolean led = raft.role() == Role.LEADER;
+        trace.onReceived(message, raft, log);
         try {
             raft.step(message);
         } catch (RaftException e) {
@@ -554,7 +562,8 @@ public final class ConsensusLoop implements Worker {
     private List<Message> sendEarly(Ready ready) {
         boolean logWritten = ready.entries().isEmpty() && ready.snapshot().isEmpty();
         List<Message> late = new ArrayList<>();
-        for (Message message : ready.messages()) {
+        for (Message original : ready.messages()) {
+            Message message = trace.onSending(original);
             if (EarlyMessages.maySendEarly(raft.role(), message.type(), logWritten)) {
                 context.peers().sent(message, context.now());
                 transport.send(List.of(message));
@@ -587,6 +596,7 @@ public final class ConsensusLoop implements Worker {
     private void onSoftState() {
         GroupState.SoftState before = state.softState();
         noteSoftState();
+        trace.onLeader(raft.leader());
         if (before.leader() != raft.leader()) {
             LOG.info(
                     "raft leader: leader={} term={} role={}",
@@ -662,7 +672,7 @@ public final class ConsensusLoop implements Worker {
         alone = members.voters().equals(List.of(raft.id())) && members.votersOutgoing().isEmpty();
     }
 
-    /** Transfers leadership from this removed leader to the active voter with the longest log. */
+    /** Transfers leadership from this removed leader to its successor. */
     private void leave() {
 
         Status.PeerProgress heir = followers.heir();

@@ -34,6 +34,9 @@ final class FenceHeartbeats {
      */
     private static final long CUT_OFF = 1;
 
+    /** The rejectHint of a voter that could win an election, but lacks the leader's regions. */
+    private static final long NO_REGIONS = 2;
+
     private final NodeContext context;
     private final long self;
     private final GroupState state;
@@ -190,9 +193,16 @@ final class FenceHeartbeats {
                                 message.from(),
                                 message.term(),
                                 message.context())
-                        .rejectHint(state.isCutOff() || state.isSlow() ? CUT_OFF : 0)
+                        .rejectHint(fitness())
                         .build());
         return true;
+    }
+
+    private long fitness() {
+        if (state.isCutOff() || state.isSlow()) {
+            return CUT_OFF;
+        }
+        return state.holdsRegions() ? 0 : NO_REGIONS;
     }
 
     private Message.Builder message(MessageType type, long to, long inTerm, byte[] sent) {
@@ -207,6 +217,7 @@ final class FenceHeartbeats {
             return;
         }
         state.peerCutOff(response.from(), response.rejectHint() == CUT_OFF);
+        state.peerHoldsRegions(response.from(), response.rejectHint() == 0);
         acknowledged.merge(response.from(), sentNanos, Math::max);
         long confirmed = Math.min(confirmedBy(members.voters()), sentNanos);
         if (!members.votersOutgoing().isEmpty()) {

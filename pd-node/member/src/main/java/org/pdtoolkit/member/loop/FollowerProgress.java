@@ -1,11 +1,14 @@
 package org.pdtoolkit.member.loop;
 
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.raft.RaftNode;
 import org.pdtoolkit.raft.Role;
@@ -23,6 +26,16 @@ final class FollowerProgress {
 
     /** When each peer last reported that it must not get the leadership. */
     private final Map<Long, Long> lastUnfit = new HashMap<>();
+
+    /**
+     * The commit index of one to two election timeouts ago, which a follower needs to count as
+     * caught up. Under load, a distant follower never has the very latest entry.
+     */
+    private long requiredIndex;
+
+    private long markedIndex;
+    private long markedNanos;
+    private long markedTerm;
 
     FollowerProgress(NodeContext context, RaftNode raft, GroupState state) {
         this.context = context;
@@ -54,7 +67,18 @@ final class FollowerProgress {
      */
     void publishActivity() {
         long now = context.now();
+        long timeout = context.options().electionTimeoutMillis() * 1_000_000L;
+        if (markedTerm != raft.term() || now - markedNanos > timeout) {
+            requiredIndex = markedTerm == raft.term() ? markedIndex : raft.committed();
+            markedIndex = raft.committed();
+            markedNanos = now;
+            markedTerm = raft.term();
+        }
+        Set<Long> caughtUp = new HashSet<>();
         for (Status.PeerProgress peer : raft.status().progress()) {
+            if (peer.match() >= requiredIndex) {
+                caughtUp.add(peer.id());
+            }
             if (peer.recentActive()) {
                 lastActive.put(peer.id(), now);
             }
@@ -63,13 +87,14 @@ final class FollowerProgress {
             }
         }
         lastUnfit.values().removeIf(seen -> now - seen > context.options().diskFenceNanos());
-        long timeout = context.options().electionTimeoutMillis() * 1_000_000L;
         lastActive.values().removeIf(seen -> now - seen > timeout);
+        state.caughtUpPeers(Set.copyOf(caughtUp));
         state.activePeers(Set.copyOf(lastActive.keySet()));
     }
 
     /**
-     * Returns the other voter with the longest log among those that can win an election, or null.
+     * Returns the preferred successor among the other voters that can win an election, or without a
+     * preference the one with the longest log. Returns null if there is none.
      */
     Status.PeerProgress heir() {
         return heirExcept(Set.of());
@@ -84,14 +109,22 @@ final class FollowerProgress {
     }
 
     private Status.PeerProgress heirExcept(Set<Long> skipped) {
+        List<Status.PeerProgress> able =
+                raft.status().progress().stream()
+                        .filter(peer -> !peer.learner() && peer.id() != raft.id())
+                        .filter(peer -> !skipped.contains(peer.id()))
+                        .filter(peer -> !state.isPeerCutOff(peer.id()))
+                        .toList();
+        for (Member preferred : state.successors()) {
+            for (Status.PeerProgress peer : able) {
+                if (peer.id() == preferred.id()) {
+                    return peer;
+                }
+            }
+        }
         Status.PeerProgress heir = null;
-        for (Status.PeerProgress peer : raft.status().progress()) {
-            if (!peer.learner()
-                    && peer.id() != raft.id()
-                    && !skipped.contains(peer.id())
-                    && peer.recentActive()
-                    && !state.isPeerCutOff(peer.id())
-                    && (heir == null || peer.match() > heir.match())) {
+        for (Status.PeerProgress peer : able) {
+            if (peer.recentActive() && (heir == null || peer.match() > heir.match())) {
                 heir = peer;
             }
         }

@@ -135,6 +135,10 @@ public final class VoterPromise {
         return Math.max(heardNanos + timeoutNanos, inheritedNanos);
     }
 
+    synchronized long heardNanos() {
+        return heardNanos;
+    }
+
     synchronized long silentMillis(long nowNanos) {
         return (nowNanos - heardNanos) / 1_000_000L;
     }

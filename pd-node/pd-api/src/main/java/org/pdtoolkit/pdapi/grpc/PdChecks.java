@@ -55,6 +55,13 @@ public final class PdChecks {
         return cluster.bootstrapped();
     }
 
+    /** Returns "not leader" if this node is about to lead, or led a moment ago. */
+    public Optional<Status> leaderChangeRefusal() {
+        return leadership.isChangingLeader()
+                ? Optional.of(ErrorCatalogue.NOT_LEADER.status())
+                : Optional.empty();
+    }
+
     /** Returns the header of a successful response. */
     public ResponseHeader header() {
         return headers.success(cluster.clusterId());

@@ -16,6 +16,7 @@ import org.pdtoolkit.pdapi.errors.PlacementErrorRows;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.wire.ApiException;
+import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.ErrorRow;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
@@ -115,6 +116,15 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
 
     private void fail(StreamObserver<A> client, Throwable failure) {
         if (failure instanceof HeaderError refused && headerOnly.isPresent()) {
+            Optional<Status> moved =
+                    needsLeader(refused)
+                            ? admission.checks().leaderChangeRefusal()
+                            : Optional.empty();
+            if (moved.isPresent()) {
+                // An error in the header would not make the client look for the new leader.
+                client.onError(moved.get().asRuntimeException());
+                return;
+            }
             UnaryResponses.replyWithError(
                     client,
                     headerOnly.get().apply(refused.header(admission.checks().clusterId())),
@@ -128,6 +138,11 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
         } else {
             client.onError(internal(failure).asRuntimeException());
         }
+    }
+
+    private boolean needsLeader(HeaderError refused) {
+        return refused.row() == ErrorCatalogue.NOT_BOOTSTRAPPED
+                || (access != Access.ANY_MEMBER && access != Access.BOOTSTRAPPED_OR_FOLLOWER);
     }
 
     private static RuntimeException translated(ApiException refused) {

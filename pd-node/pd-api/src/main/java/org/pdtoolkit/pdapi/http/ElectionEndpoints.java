@@ -13,6 +13,7 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PdLeadership.Election;
+import org.pdtoolkit.placement.Voting;
 
 /** Lists the recent PD leader elections. Any member serves this endpoint; PD does not have it. */
 public final class ElectionEndpoints implements HttpEndpoints {
@@ -51,6 +52,33 @@ public final class ElectionEndpoints implements HttpEndpoints {
             json.writeNumberField("leaderless_ms", each.leaderlessMillis());
             json.writeNumberField("claim_ms", each.claimMillis());
             json.writeNumberField("prepare_ms", each.prepareMillis());
+            json.writeNumberField("detection_ms", each.voting().detectionMillis());
+            writeRounds(json, each.voting());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    /** Writes the fields {@code omitted_rounds} and {@code rounds}. */
+    public static void writeRounds(JsonGenerator json, Voting voting) throws IOException {
+        json.writeNumberField("omitted_rounds", voting.omittedRounds());
+        json.writeArrayFieldStart("rounds");
+        for (Voting.Round round : voting.rounds()) {
+            json.writeStartObject();
+            json.writeStringField("candidate", round.candidate());
+            json.writeStringField("kind", round.kind());
+            json.writeNumberField("term", round.term());
+            json.writeNumberField("before_ms", round.beforeMillis());
+            json.writeArrayFieldStart("votes");
+            for (Voting.Vote vote : round.votes()) {
+                json.writeStartObject();
+                json.writeStringField("voter", vote.voter());
+                json.writeStringField("result", vote.result());
+                json.writeStringField("reason", vote.reason());
+                json.writeNumberField("before_ms", vote.beforeMillis());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
             json.writeEndObject();
         }
         json.writeEndArray();

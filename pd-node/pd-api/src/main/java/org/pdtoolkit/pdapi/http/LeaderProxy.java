@@ -1,6 +1,8 @@
 package org.pdtoolkit.pdapi.http;
 
+import java.net.ConnectException;
 import java.net.URI;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -13,25 +15,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLHandshakeException;
 import org.pdtoolkit.net.port.EndToEndHeaders;
 import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpResponses;
+import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.tls.ClientUrls;
 import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.pdapi.access.Audit;
 import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.placement.WriteDrain;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
 /**
- * Proxies HTTP requests from a follower to the leader. The follower returns the leader's response
- * and never redirects the client.
+ * Runs an HTTP request on the PD leader. A follower returns the leader's response and never
+ * redirects the client.
  *
- * <p>If no leader is known, a v1 request waits, because an election is usually short; a v2 request
- * fails immediately. A request that another member has forwarded is not forwarded again. Every
- * request waits at a leader that a quorum has yet to confirm again, as after a pause.
+ * <p>A request waits for a leader that serves, because an election is usually short. It is repeated
+ * only if it is a read, or has certainly not run (ADR 0030). A request that another member has
+ * forwarded is not forwarded again: that member repeats it.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -39,6 +44,10 @@ final class LeaderProxy {
 
     private static final long PAUSE_MILLIS = 50;
     private static final long WAIT_MILLIS_MAX = 3_000;
+    private static final int NOT_LEADER_BYTES_MAX = 200;
+
+    /** The routes that change the leader, and so must not wait for themselves. */
+    private static final String LEADER_ROUTES = PdApi.V1 + "/leader/";
 
     /** Request headers that are not copied, because the HTTP client or this class sets them. */
     private static final Set<String> REPLACED_REQUEST_HEADERS =
@@ -63,75 +72,165 @@ final class LeaderProxy {
                     "date");
 
     private final PdLeadership leadership;
+    private final WriteDrain writes;
     private final MemberClient client;
     private final String ownName;
     private final Retry retry;
 
     LeaderProxy(
             PdLeadership leadership,
+            WriteDrain writes,
             MemberClient client,
             String ownName,
             ScheduledExecutorService timer) {
         this.leadership = leadership;
+        this.writes = writes;
         this.client = client;
         this.ownName = ownName;
         this.retry = new Retry(timer, PAUSE_MILLIS, WAIT_MILLIS_MAX);
     }
 
     /**
-     * Forwards a request to the leader.
+     * Serves a request on this node if it leads, and forwards it otherwise.
      *
-     * @param local serves the request on this node, if it becomes the leader while the request
-     *     waits
+     * @param local serves the request on this node
      */
     CompletionStage<HttpReply> forward(
-            HttpCall call, boolean v2, Supplier<CompletionStage<HttpReply>> local) {
-        return retry.call(() -> attempt(call, v2, local))
-                .thenApply(answer -> answer.orElseGet(() -> refusal(call, v2)));
+            HttpCall call, String path, Supplier<CompletionStage<HttpReply>> local) {
+        Exchange exchange = new Exchange(call, path, local);
+        return retry.call(exchange::attempt)
+                .thenApply(answer -> answer.orElseGet(exchange::refusal));
     }
 
-    private static HttpReply refusal(HttpCall call, boolean v2) {
-        if (call.field(Audit.REDIRECTOR).isPresent()) {
-            return HttpResponses.middlewareError(v2, ErrorCatalogue.REDIRECT_TO_NOT_LEADER);
-        }
-        return HttpResponses.middlewareError(
-                v2, v2 ? ErrorCatalogue.LEADER_NIL : ErrorCatalogue.REDIRECT_NO_LEADER);
-    }
+    /** The attempts for one request. Each completes with nothing to be repeated. */
+    private final class Exchange {
+        private final HttpCall call;
+        private final String path;
+        private final Supplier<CompletionStage<HttpReply>> local;
 
-    private CompletionStage<Optional<HttpReply>> attempt(
-            HttpCall call, boolean v2, Supplier<CompletionStage<HttpReply>> local) {
-        if (leadership.serving()) {
-            return local.get().thenApply(Optional::of);
+        /** Why the leader did not serve the latest forwarded attempt, or null. */
+        private volatile HttpReply failure;
+
+        Exchange(HttpCall call, String path, Supplier<CompletionStage<HttpReply>> local) {
+            this.call = call;
+            this.path = path;
+            this.local = local;
         }
-        if (leadership.promoted()) {
+
+        HttpReply refusal() {
+            boolean v2 = path.startsWith(Router.V2_ROOT);
+            if (call.field(Audit.REDIRECTOR).isPresent()) {
+                return HttpResponses.middlewareError(v2, ErrorCatalogue.REDIRECT_TO_NOT_LEADER);
+            }
+            return failure != null
+                    ? failure
+                    : HttpResponses.middlewareError(
+                            v2, v2 ? ErrorCatalogue.LEADER_NIL : ErrorCatalogue.REDIRECT_NO_LEADER);
+        }
+
+        CompletionStage<Optional<HttpReply>> attempt() {
+            failure = null;
+            if (leadership.serving()) {
+                return serve();
+            }
+            if (leadership.promoted()) {
+                return Retry.again();
+            }
+            if (call.field(Audit.REDIRECTOR).isPresent()) {
+                return done(refusal());
+            }
+            List<String> urls = leadership.leader().map(client::urlsOf).orElse(List.of());
+            return urls.isEmpty() ? Retry.again() : send(urls, 0);
+        }
+
+        private CompletionStage<Optional<HttpReply>> serve() {
+            if (isRead()) {
+                return local.get().thenApply(reply -> Optional.of(reply).filter(this::isValid));
+            }
+            if (path.startsWith(LEADER_ROUTES)) {
+                return local.get().thenApply(Optional::of);
+            }
+            if (!writes.tryEnter()) {
+                return Retry.again();
+            }
+            // Check again: a whole transfer may have passed since the first check.
+            return CompletableFuture.completedFuture(leadership.serving())
+                    .thenCompose(
+                            serving ->
+                                    serving
+                                            ? local.get().thenApply(Optional::of)
+                                            : Retry.<HttpReply>again())
+                    .whenComplete((reply, error) -> writes.leave());
+        }
+
+        /**
+         * A member that has stepped down meanwhile may have read an empty cluster. A streamed
+         * response has its snapshot already, and must be consumed.
+         */
+        private boolean isValid(HttpReply reply) {
+            return leadership.promoted() || reply.stream().isPresent();
+        }
+
+        private boolean isRead() {
+            return call.method().equals("GET") || call.method().equals("HEAD");
+        }
+
+        private CompletionStage<Optional<HttpReply>> send(List<String> urls, int next) {
+            if (next == urls.size()) {
+                failure = notForwarded();
+                return Retry.again();
+            }
+            CompletableFuture<HttpResponse<byte[]>> exchange;
+            try {
+                exchange = client.send(urls.get(next) + escapeTarget(call.target()), request(call));
+            } catch (IllegalArgumentException unusable) {
+                return send(urls, next + 1);
+            }
+            return exchange.handle(
+                            (response, error) -> {
+                                if (error != null && !isRead() && !wasNotSent(error)) {
+                                    return done(notForwarded());
+                                }
+                                return error != null || ClientUrls.isPlaintextRefusal(response)
+                                        ? send(urls, next + 1)
+                                        : accept(response);
+                            })
+                    .thenCompose(reply -> reply);
+        }
+
+        private CompletionStage<Optional<HttpReply>> accept(HttpResponse<byte[]> response) {
+            if (!isNotLeader(response)) {
+                return done(copy(response));
+            }
+            failure = copy(response);
             return Retry.again();
         }
-        if (call.field(Audit.REDIRECTOR).isPresent()) {
-            return done(refusal(call, v2)).thenApply(Optional::of);
-        }
-        List<String> urls = leadership.leader().map(client::urlsOf).orElse(List.of());
-        if (!urls.isEmpty()) {
-            return send(call, urls, 0).thenApply(Optional::of);
-        }
-        return v2 ? done(refusal(call, true)).thenApply(Optional::of) : Retry.again();
     }
 
-    private CompletionStage<HttpReply> send(HttpCall call, List<String> urls, int next) {
-        if (next == urls.size()) {
-            return done(HttpResponses.middlewareError(false, ErrorCatalogue.REDIRECT_FAILED));
+    private static HttpReply notForwarded() {
+        return HttpResponses.middlewareError(false, ErrorCatalogue.REDIRECT_FAILED);
+    }
+
+    /** Returns whether the exchange failed before the request, in its connection or handshake. */
+    private static boolean wasNotSent(Throwable error) {
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ConnectException
+                    || cause instanceof HttpConnectTimeoutException
+                    || cause instanceof SSLHandshakeException) {
+                return true;
+            }
         }
-        CompletableFuture<HttpResponse<byte[]>> exchange;
-        try {
-            exchange = client.send(urls.get(next) + escapeTarget(call.target()), request(call));
-        } catch (IllegalArgumentException unusable) {
-            return send(call, urls, next + 1);
-        }
-        return exchange.handle(
-                        (response, failure) ->
-                                failure == null && !ClientUrls.isPlaintextRefusal(response)
-                                        ? done(copy(response))
-                                        : send(call, urls, next + 1))
-                .thenCompose(reply -> reply);
+        return false;
+    }
+
+    /** Returns whether a member has refused a forwarded request, without running it. */
+    private static boolean isNotLeader(HttpResponse<byte[]> response) {
+        return response.statusCode() == ErrorCatalogue.REDIRECT_TO_NOT_LEADER.httpStatus()
+                && response.body().length < NOT_LEADER_BYTES_MAX
+                && new String(response.body(), StandardCharsets.UTF_8)
+                        .replace("\"", "")
+                        .strip()
+                        .equals(ErrorCatalogue.REDIRECT_TO_NOT_LEADER.namedText());
     }
 
     private HttpRequest.Builder request(HttpCall call) {
@@ -187,7 +286,7 @@ final class LeaderProxy {
         return out.toString();
     }
 
-    private static CompletionStage<HttpReply> done(HttpReply reply) {
-        return CompletableFuture.completedFuture(reply);
+    private static CompletionStage<Optional<HttpReply>> done(HttpReply reply) {
+        return CompletableFuture.completedFuture(Optional.of(reply));
     }
 }

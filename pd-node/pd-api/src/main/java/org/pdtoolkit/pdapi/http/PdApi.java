@@ -16,6 +16,7 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.access.ApiRoute;
 import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.placement.PdLeadership;
+import org.pdtoolkit.placement.WriteDrain;
 
 /**
  * Decides which member serves a request under {@code /pd}. This member serves the routes that
@@ -40,15 +41,12 @@ public final class PdApi implements HttpApi.Dispatcher {
      */
     private static final String MEMBER_ID = "PD-Member-ID";
 
-    private static final String V2 = "/pd/api/v2";
-
     /**
      * The paths whose routes are all local, up to their first placeholder. A request for an unknown
      * method or subpath there, such as a misspelled readiness check, fails without a leader too.
      */
     private static final List<String> LOCAL_PATHS = localPaths();
 
-    private final PdLeadership leadership;
     private final LeaderProxy proxy;
     private final String memberId;
 
@@ -62,13 +60,13 @@ public final class PdApi implements HttpApi.Dispatcher {
      */
     public PdApi(
             PdLeadership leadership,
+            WriteDrain writes,
             MemberClient client,
             String name,
             long memberId,
             ScheduledExecutorService timer) {
-        this.leadership = leadership;
         this.memberId = Long.toUnsignedString(memberId);
-        this.proxy = new LeaderProxy(leadership, client, name, timer);
+        this.proxy = new LeaderProxy(leadership, writes, client, name, timer);
     }
 
     /** Percent-encodes a name for use as a header value. */
@@ -85,12 +83,11 @@ public final class PdApi implements HttpApi.Dispatcher {
         }
         return wanted.isPresent() || isServedLocally(router, call, path)
                 ? router.route(call, path)
-                : proxy.forward(call, path.startsWith(V2), () -> router.route(call, path));
+                : proxy.forward(call, path, () -> router.route(call, path));
     }
 
-    private boolean isServedLocally(Router router, HttpCall call, String path) {
-        return leadership.serving()
-                || call.field(ALLOW_FOLLOWER).filter(value -> !value.isEmpty()).isPresent()
+    private static boolean isServedLocally(Router router, HttpCall call, String path) {
+        return call.field(ALLOW_FOLLOWER).filter(value -> !value.isEmpty()).isPresent()
                 || router.template(call)
                         .map(template -> EndpointTable.ofRoute(call.method(), template).local())
                         .orElseGet(() -> LOCAL_PATHS.stream().anyMatch(path::startsWith));

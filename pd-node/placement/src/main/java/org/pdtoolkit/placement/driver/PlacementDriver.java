@@ -31,13 +31,14 @@ import org.pdtoolkit.placement.PdTimestamps;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.Succession;
 import org.pdtoolkit.placement.TimeSource;
+import org.pdtoolkit.placement.WriteDrain;
 import org.pdtoolkit.placement.cluster.ClusterIdLoader;
 import org.pdtoolkit.placement.election.CrossThreadService;
 import org.pdtoolkit.placement.election.LeaderService;
 import org.pdtoolkit.placement.election.LeaderWriter;
 import org.pdtoolkit.placement.election.OwnerThreadKv;
-import org.pdtoolkit.placement.election.Successors;
 import org.pdtoolkit.placement.id.IdPool;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.PeerIds;
@@ -52,6 +53,9 @@ import org.pdtoolkit.schedule.cluster.PeerIds;
  */
 public final class PlacementDriver
         implements PdLeadership, PdTimestamps, PdDatacentres, PdIds, PdCluster, PdKv, PdRestore {
+    /** The time that clients get to notice a new leader. */
+    private static final long LEADER_CHANGE_NANOS = 30_000_000_000L;
+
     private final PlacementConfig config;
     private final OwnerThreadKv kv;
     private final Consensus consensus;
@@ -60,7 +64,7 @@ public final class PlacementDriver
     private final EventSink events;
     private final AllocatorPeers peers;
     private final ClusterIdLoader identity;
-    private final Successors successors;
+    private final WriteDrain writes = new WriteDrain();
     private final ReplicatedKv store;
     private final IdPool idPool = new IdPool();
 
@@ -75,6 +79,9 @@ public final class PlacementDriver
     private volatile List<LeaderService> others = List.of();
 
     private boolean stopped;
+
+    /** Until when clients may still take this member for the leader that it was. */
+    private volatile long changingUntilNanos = Long.MIN_VALUE;
 
     /** Runs between loading the cluster id and the election; null before that. */
     private RecoveryStep recovery;
@@ -109,7 +116,6 @@ public final class PlacementDriver
         this.owner = owner;
         this.events = events;
         this.peers = peers;
-        this.successors = new Successors(consensus);
         this.store = kv;
         this.identity =
                 new ClusterIdLoader(
@@ -208,12 +214,36 @@ public final class PlacementDriver
                         owner,
                         peers,
                         idPool,
+                        writes,
                         scheduling,
                         others,
-                        opened -> servingTerm = opened);
+                        this::publish);
 
         services = built;
+        consensus.rankSuccessorsWith(built.election.successors()::ranking);
         built.start();
+    }
+
+    private void publish(ServingTerm opened) {
+        changingUntilNanos = time.monotonicNanos() + LEADER_CHANGE_NANOS;
+        servingTerm = opened;
+    }
+
+    /** Returns the count of the HTTP writes that a planned change of leader waits for. */
+    public WriteDrain writes() {
+        return writes;
+    }
+
+    /** Returns the state of the possible successors. Fails with NOT_LEADER. */
+    public CompletableFuture<Succession> succession() {
+        return whileServing(current -> current.priorities.succession());
+    }
+
+    @Override
+    public boolean isChangingLeader() {
+        return !promoted()
+                && (consensus.leaderId() == consensus.memberId()
+                        || time.monotonicNanos() < changingUntilNanos);
     }
 
     @Override
@@ -423,17 +453,7 @@ public final class PlacementDriver
                     if (target.get().id() == consensus.memberId()) {
                         return CompletableFuture.completedFuture(null);
                     }
-                    if (!successors.electable(target.get())) {
-                        return failed(
-                                PlacementError.STORE,
-                                "cannot transfer leadership: member "
-                                        + memberName
-                                        + (consensus.reachesQuorum(target.get().id())
-                                                ? " is a learner or is not responding"
-                                                : " cannot reach a quorum of voters, or has a"
-                                                        + " stuck thread"));
-                    }
-                    return current.election.transferTo(target.get().id(), "transfer requested");
+                    return current.transfers.transferTo(target.get().id(), "transfer requested");
                 });
     }
 
@@ -447,13 +467,7 @@ public final class PlacementDriver
                     if (consensus.members().size() == 1) {
                         return CompletableFuture.completedFuture(null);
                     }
-                    Member successor = successors.next();
-                    if (successor == null) {
-                        return failed(
-                                PlacementError.STORE,
-                                "cannot resign: no other voting member is responding");
-                    }
-                    return current.election.transferTo(successor.id(), "resignation requested");
+                    return current.transfers.resign();
                 });
     }
 

@@ -10,6 +10,7 @@ import org.pdtoolkit.placement.OwnerExecutor;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.StepDownReason;
 import org.pdtoolkit.placement.TimeSource;
+import org.pdtoolkit.placement.WriteDrain;
 import org.pdtoolkit.placement.cluster.ClusterBootstrap;
 import org.pdtoolkit.placement.cluster.MemberRecords;
 import org.pdtoolkit.placement.election.ElectionHistory;
@@ -20,6 +21,7 @@ import org.pdtoolkit.placement.election.LeaderService;
 import org.pdtoolkit.placement.election.LeaderTerm;
 import org.pdtoolkit.placement.election.Leadership;
 import org.pdtoolkit.placement.election.OwnerThreadKv;
+import org.pdtoolkit.placement.election.PlannedTransfers;
 import org.pdtoolkit.placement.election.ServingGate;
 import org.pdtoolkit.placement.id.IdAllocator;
 import org.pdtoolkit.placement.id.IdPool;
@@ -40,6 +42,7 @@ final class Services {
     final long clusterId;
     final LeaderElection election;
     final LeaderPriorities priorities;
+    final PlannedTransfers transfers;
     final ClusterBootstrap cluster;
     final MemberRecords records;
     final IdAllocator ids;
@@ -66,6 +69,7 @@ final class Services {
             OwnerExecutor owner,
             AllocatorPeers peers,
             IdPool idPool,
+            WriteDrain writes,
             LeaderService scheduling,
             List<LeaderService> others,
             Consumer<ServingTerm> publish) {
@@ -123,7 +127,9 @@ final class Services {
                         promotion(fence, publish),
                         config,
                         history);
-        priorities = new LeaderPriorities(kv, consensus, time, keys, election, config, events);
+        transfers = new PlannedTransfers(consensus, time, election, writes);
+        priorities =
+                new LeaderPriorities(kv, consensus, time, keys, transfers, history, config, events);
     }
 
     private ServingGate promotion(LeaderFence fence, Consumer<ServingTerm> publish) {
@@ -168,10 +174,15 @@ final class Services {
         allocators.local.tick();
         ids.tick();
         records.tick();
+        if (cluster.running()) {
+            election.successors().onBootstrapped();
+        }
         priorities.tick();
+        transfers.tick();
     }
 
     void stop() {
+        transfers.stop();
         allocators.local.stop();
         election.stop();
         records.stop();

@@ -1,7 +1,9 @@
 package org.pdtoolkit.placement.election;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
@@ -10,6 +12,8 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.RaftElection;
+import org.pdtoolkit.kv.group.VoteRound;
 import org.pdtoolkit.placement.EventSink;
 import org.pdtoolkit.placement.PdLeadership.Election;
 import org.pdtoolkit.placement.PlacementError;
@@ -17,6 +21,7 @@ import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.StepDownReason;
 import org.pdtoolkit.placement.TimeSource;
+import org.pdtoolkit.placement.Voting;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
@@ -35,7 +40,13 @@ public final class ElectionHistory implements EventSink {
     private static final long NANOS_PER_MILLI = 1_000_000L;
     static final char SEPARATOR = '\t';
     private static final int FIELDS = 8;
-    private static final String STOPPED = "stopped";
+    static final String STOPPED = "stopped";
+    static final String HANDED_OVER = "handed over: ";
+
+    /** The cause of a transfer that left no note: etcd's MoveLeader, a removal, a stuck thread. */
+    static final String MOVED = HANDED_OVER + "Raft leader transfer";
+
+    private static final String GONE = "gone";
 
     private final OwnerThreadKv kv;
     private final Consensus consensus;
@@ -51,6 +62,7 @@ public final class ElectionHistory implements EventSink {
 
     private long lostNanos;
     private long wonNanos;
+    private long recordedTerm;
 
     /** Completes when the write of {@link #announceStop} has ended. */
     private CompletableFuture<Void> stopNote = CompletableFuture.completedFuture(null);
@@ -71,9 +83,9 @@ public final class ElectionHistory implements EventSink {
             previous = found.memberId();
             cause = "";
         } else if (event instanceof PlacementEvent.LeaderLost lost) {
-            onLeaderLost(lost.memberId(), "gone");
+            onLeaderLost(lost.memberId(), GONE);
         } else if (event instanceof PlacementEvent.StaleLeaderKeyRemoved stale) {
-            onLeaderLost(stale.memberId(), "gone");
+            onLeaderLost(stale.memberId(), GONE);
         } else if (event instanceof PlacementEvent.SteppedDown ended) {
             onLeaderLost(consensus.memberId(), ended.reason().text());
             if (ended.reason() == StepDownReason.STOPPING) {
@@ -124,6 +136,20 @@ public final class ElectionHistory implements EventSink {
     private void record(PlacementEvent.LeaderElected elected) {
         long now = time.monotonicNanos();
         long begunNanos = now - elected.tookMillis() * NANOS_PER_MILLI;
+        RaftElection raft = consensus.latestElection();
+        // A PD leader that follows itself in the same Raft term has had no Raft election.
+        if (consensus.term() == recordedTerm) {
+            raft = RaftElection.NONE;
+        }
+        recordedTerm = consensus.term();
+        long noticedNanos = Math.min(lostNanos, begunNanos);
+        long detection =
+                cause.isEmpty()
+                        ? 0
+                        : millis(noticedNanos - raft.contactNanos().orElse(noticedNanos));
+        if (cause.equals(GONE) && endsWithTransfer(raft.rounds())) {
+            cause = MOVED;
+        }
         Election record =
                 new Election(
                         time.wallMillis(),
@@ -133,7 +159,8 @@ public final class ElectionHistory implements EventSink {
                         cause.isEmpty() ? "first election" : cause,
                         cause.isEmpty() ? 0 : millis(begunNanos - lostNanos),
                         millis(wonNanos - begunNanos),
-                        millis(now - wonNanos));
+                        millis(now - wonNanos),
+                        Voting.of(raft, detection, now, this::name));
         previous = consensus.memberId();
         cause = "";
         kv.range(
@@ -143,6 +170,10 @@ public final class ElectionHistory implements EventSink {
                         write(elected.revision(), record, found.pairs());
                     }
                 });
+    }
+
+    private static boolean endsWithTransfer(List<VoteRound> rounds) {
+        return !rounds.isEmpty() && rounds.get(rounds.size() - 1).kind() == VoteRound.Kind.TRANSFER;
     }
 
     private static long millis(long nanos) {
@@ -170,17 +201,25 @@ public final class ElectionHistory implements EventSink {
         if (records.size() < found.size()) {
             String[] order = found.get(found.size() - 1).value().toUtf8().split("\t", 2);
             if (order[0].equals(Long.toUnsignedString(consensus.memberId()))) {
-                told = record.withCause("handed over: " + order[order.length - 1]);
+                told = record.with(HANDED_OVER + order[order.length - 1], record.voting());
             } else if (order[0].equals(STOPPED)
                     && order[order.length - 1].equals(record.previous())) {
-                told = record.withCause(STOPPED);
+                told = record.with(STOPPED, record.voting());
             }
             writes.add(Op.Delete.of(keys.leaderTransfer()));
         }
-        for (int i = 0; i <= records.size() - KEPT_MAX; i++) {
-            writes.add(Op.Delete.of(records.get(i).key()));
+        int kept = 1;
+        for (int i = records.size() - 1; i >= 0; i--) {
+            Bytes key = records.get(i).key();
+            if (kept >= KEPT_MAX) {
+                writes.add(Op.Delete.of(key));
+            } else if (i == 0 || !key.equals(KeyPath.electionRounds(records.get(i - 1).key()))) {
+                kept++;
+            }
         }
-        writes.add(Op.Put.of(keys.election(revision), encode(told)));
+        Bytes key = keys.election(revision);
+        writes.add(Op.Put.of(key, encode(told)));
+        writes.add(Op.Put.of(KeyPath.electionRounds(key), ElectionRounds.encode(told.voting())));
         kv.txn(List.of(), writes, List.of(), (result, error) -> {});
     }
 
@@ -220,7 +259,10 @@ public final class ElectionHistory implements EventSink {
      */
     private static List<Election> decode(OpResult.Range found) {
         List<Election> records = new ArrayList<>();
+        Map<Bytes, Bytes> values = new HashMap<>();
+        found.pairs().forEach(pair -> values.put(pair.key(), pair.value()));
         for (KeyValue pair : found.pairs()) {
+            Bytes rounds = values.get(KeyPath.electionRounds(pair.key()));
             String[] fields = pair.value().toUtf8().split("\t", FIELDS);
             if (fields.length == FIELDS) {
                 try {
@@ -234,7 +276,8 @@ public final class ElectionHistory implements EventSink {
                                     fields[7],
                                     Long.parseLong(fields[4]),
                                     Long.parseLong(fields[5]),
-                                    Long.parseLong(fields[6])));
+                                    Long.parseLong(fields[6]),
+                                    rounds == null ? Voting.NONE : ElectionRounds.decode(rounds)));
                 } catch (NumberFormatException malformed) {
                     // Skip the malformed record. It is deleted later, when it is the oldest in the
                     // history.

@@ -55,6 +55,8 @@ public final class LeaderElection {
     }
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
+    static final String DISK_STALLED = "disk stalled";
+    static final String CANNOT_START = "leader initialization failed repeatedly";
     private static final long NEVER = Long.MAX_VALUE;
     private static final long RETRY_NANOS = 200 * NANOS_PER_MILLI;
 
@@ -150,6 +152,10 @@ public final class LeaderElection {
                 new LeaderCampaign(
                         kv, consensus, leadership, leaderKey, this.duties, config, events);
         this.events = events;
+    }
+
+    public Successors successors() {
+        return successors;
     }
 
     public State state() {
@@ -505,7 +511,7 @@ public final class LeaderElection {
             resign(term, StepDownReason.RAFT_LEADERSHIP_LOST);
         } else if (stalled && now - diskStalledNanos > leadership.leaseNanos()) {
             stepDown(StepDownReason.DISK_STALLED);
-            transferToAny("disk stalled");
+            transferToAny(DISK_STALLED);
         } else {
             keeper.tick(now);
         }
@@ -524,7 +530,7 @@ public final class LeaderElection {
         if (reason == StepDownReason.RAFT_LEADERSHIP_LOST) {
             findLeader();
         } else if (servedNobody && throttle.recordFailure(time.monotonicNanos())) {
-            transferToAny("leader initialization failed repeatedly");
+            transferToAny(CANNOT_START);
         } else {
             pause();
         }
@@ -642,7 +648,7 @@ public final class LeaderElection {
     }
 
     private void transferToAny(String reason) {
-        Member target = successors.next();
+        Member target = successors.ranking().stream().findFirst().orElse(null);
         if (target == null || !canTransfer()) {
             pause();
         } else {

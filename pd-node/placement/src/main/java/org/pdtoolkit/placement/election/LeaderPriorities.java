@@ -1,7 +1,12 @@
 package org.pdtoolkit.placement.election;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
@@ -9,10 +14,12 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.EventSink;
+import org.pdtoolkit.placement.PdLeadership.Election;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.Succession;
 import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.keys.KeyPath;
 
@@ -20,9 +27,9 @@ import org.pdtoolkit.placement.keys.KeyPath;
  * Moves Raft leadership, and with it PD leadership, to the member with the highest leader priority.
  *
  * <p>In PD the preferred follower requests the transfer. Here the Raft leader initiates it, because
- * the leader must stop serving first (ADR 0002). The target must be a started, responsive voter
- * that reaches a quorum, with a strictly higher priority. After a failed transfer the checks back
- * off.
+ * the leader must stop serving first (ADR 0002). The target must be ready ({@link Successors}) and
+ * have a strictly higher priority. After a failed transfer the checks back off, and a member that
+ * keeps failing as leader waits longer each time ({@link LeaderFailures}).
  *
  * <p>Not thread-safe; use only on the "cluster" thread.
  */
@@ -42,7 +49,8 @@ public final class LeaderPriorities {
     private final Consensus consensus;
     private final TimeSource time;
     private final KeyPath keys;
-    private final LeaderElection election;
+    private final PlannedTransfers transfers;
+    private final ElectionHistory history;
     private final Successors successors;
     private final EventSink events;
     private final long checkNanos;
@@ -53,20 +61,27 @@ public final class LeaderPriorities {
     /** The member that the previous check chose but did not transfer to, or 0. */
     private long unconfirmed;
 
+    /** The Raft term in which the priorities were loaded, and when that term was first seen. */
+    private long loadedTerm;
+
+    private long termStartNanos;
+
     public LeaderPriorities(
             OwnerThreadKv kv,
             Consensus consensus,
             TimeSource time,
             KeyPath keys,
-            LeaderElection election,
+            PlannedTransfers transfers,
+            ElectionHistory history,
             PlacementConfig config,
             EventSink events) {
         this.kv = kv;
         this.consensus = consensus;
         this.time = time;
         this.keys = keys;
-        this.election = election;
-        this.successors = new Successors(consensus);
+        this.successors = transfers.successors();
+        this.transfers = transfers;
+        this.history = history;
         this.events = events;
         this.checkNanos = config.leaderPriorityCheckMillis() * NANOS_PER_MILLI;
         this.nextCheckNanos = time.monotonicNanos() + checkNanos;
@@ -75,6 +90,11 @@ public final class LeaderPriorities {
     /** Checks for a member with a higher priority, if a check is due and this member is leader. */
     public void tick() {
         long now = time.monotonicNanos();
+        if (consensus.leading() && consensus.term() != loadedTerm) {
+            loadedTerm = consensus.term();
+            termStartNanos = now;
+            load(loaded -> {});
+        }
         if (now < nextCheckNanos || checking) {
             return;
         }
@@ -82,61 +102,125 @@ public final class LeaderPriorities {
         long previous = unconfirmed;
         unconfirmed = 0;
         if (consensus.leading() && consensus.members().size() > 1) {
-            check(previous);
+            checking = true;
+            withElections(
+                    elections -> {
+                        checking = false;
+                        if (elections.isPresent() && consensus.leading() && !transfers.isBusy()) {
+                            transferToBest(elections.get(), previous);
+                        }
+                    });
         }
     }
 
-    private void check(long previous) {
-        checking = true;
+    /** Passes the stored priorities to {@link Successors}. The Raft leader's store is current. */
+    private void load(Consumer<Boolean> then) {
         List<Member> members = consensus.members();
         List<Op> reads =
                 members.stream()
-                        .map(member -> (Op) Op.Range.of(keys.leaderPriority(member.id())))
+                        .map(member -> keys.leaderPriority(member.id()))
+                        .map(key -> (Op) Op.Range.of(key).asSerializable())
                         .toList();
         kv.txn(
                 List.of(),
                 reads,
                 List.of(),
                 (result, error) -> {
-                    checking = false;
-                    if (error != null) {
+                    if (error == null) {
+                        Map<Long, Integer> priorities = new HashMap<>();
+                        for (int i = 0; i < members.size(); i++) {
+                            KeyValue pair = ((OpResult.Range) result.responses().get(i)).first();
+                            priorities.put(members.get(i).id(), parse(pair));
+                        }
+                        successors.setPriorities(priorities);
+                    } else {
                         events.accept(
                                 new PlacementEvent.StoreRetry(
                                         "reading leader priorities", error.getMessage()));
-                    } else if (consensus.leading()) {
-                        transferToBest(members, result.responses(), previous);
                     }
+                    then.accept(error == null);
                 });
     }
 
-    private void transferToBest(List<Member> members, List<OpResult> reads, long previous) {
+    /** Loads the priorities, and passes on the election history; empty if a read has failed. */
+    private void withElections(Consumer<Optional<List<Election>>> then) {
+        load(
+                loaded -> {
+                    CompletableFuture<List<Election>> unused =
+                            history.last()
+                                    .whenComplete(
+                                            (elections, failure) ->
+                                                    then.accept(
+                                                            Optional.ofNullable(elections)
+                                                                    .filter(all -> loaded)));
+                });
+    }
+
+    private Succession.Candidate assess(Member member, List<Election> elections) {
+        int failures = LeaderFailures.inARow(member.name(), elections, time.wallMillis());
+        long untilNanos = termStartNanos + LeaderFailures.checksToWait(failures) * checkNanos;
+        return new Succession.Candidate(
+                member.name().isEmpty() ? Long.toHexString(member.id()) : member.name(),
+                successors.priorityOf(member.id()),
+                successors.obstacleOf(member).text(),
+                failures,
+                millisUntil(untilNanos));
+    }
+
+    private long millisUntil(long nanos) {
+        return Math.max(0, nanos - time.monotonicNanos()) / NANOS_PER_MILLI;
+    }
+
+    /** Returns the state of the other members. Meaningful only on the Raft leader. */
+    public CompletableFuture<Succession> succession() {
+        CompletableFuture<Succession> answer = new CompletableFuture<>();
+        withElections(
+                elections -> {
+                    List<Member> ranked = new ArrayList<>(successors.ranking());
+                    ranked.addAll(consensus.members());
+                    answer.complete(
+                            new Succession(
+                                    successors.priorityOf(consensus.memberId()),
+                                    ranked.stream()
+                                            .distinct()
+                                            .filter(other -> other.id() != consensus.memberId())
+                                            .map(
+                                                    other ->
+                                                            assess(
+                                                                    other,
+                                                                    elections.orElse(List.of())))
+                                            .toList(),
+                                    millisUntil(nextCheckNanos)));
+                });
+        return answer;
+    }
+
+    private void transferToBest(List<Election> elections, long previous) {
+        int own = successors.priorityOf(consensus.memberId());
         Member best = null;
-        int bestPriority = 0;
-        int own = 0;
-        for (int i = 0; i < members.size(); i++) {
-            Member member = members.get(i);
-            int priority = parse(((OpResult.Range) reads.get(i)).first());
-            if (member.id() == consensus.memberId()) {
-                own = priority;
-            } else if (successors.electable(member) && (best == null || priority > bestPriority)) {
+        for (Member member : successors.ranking()) {
+            Succession.Candidate candidate = assess(member, elections);
+            if (candidate.obstacle().isEmpty() && candidate.heldBackMillis() == 0) {
                 best = member;
-                bestPriority = priority;
+                break;
             }
         }
-        if (best == null || bestPriority <= own) {
+        if (best == null || successors.priorityOf(best.id()) <= own) {
             return;
         }
-        long voters = members.stream().filter(member -> !member.learner()).count();
+        long voters = consensus.members().stream().filter(member -> !member.learner()).count();
         if (voters > VOTERS_WITHOUT_CONFIRMATION && best.id() != previous) {
             // A transfer to a member that has just lost its quorum would cost two elections.
             unconfirmed = best.id();
             nextCheckNanos = time.monotonicNanos() + CONFIRMATION_NANOS;
             return;
         }
-        String reason = "leader priority " + bestPriority + " is higher than " + own;
+        String reason =
+                "leader priority " + successors.priorityOf(best.id()) + " is higher than " + own;
         // Ignore the derived future: a failed transfer is already reported as an event.
-        var unused =
-                election.transferTo(best.id(), reason)
+        CompletableFuture<Void> unused =
+                transfers
+                        .transferTo(best.id(), reason)
                         .whenComplete(
                                 (none, failure) -> {
                                     if (failure != null) {
@@ -195,7 +279,7 @@ public final class LeaderPriorities {
                                         PlacementError.TXN_CONFLICT,
                                         "failed to save the leader priority: the leader changed"));
                     } else {
-                        answer.complete(null);
+                        load(loaded -> answer.complete(null));
                     }
                 });
         return answer;

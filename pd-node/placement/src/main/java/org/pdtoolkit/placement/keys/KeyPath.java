@@ -444,6 +444,11 @@ public final class KeyPath {
         return of("elections/" + padded(leaderRevision));
     }
 
+    /** Returns the key for the votes of an election. It sorts directly after the record's key. */
+    public static Bytes electionRounds(Bytes electionKey) {
+        return Bytes.utf8(electionKey.toUtf8() + "/rounds");
+    }
+
     /**
      * Returns the key for the target and reason of a leader transfer. It sorts after all elections.
      */

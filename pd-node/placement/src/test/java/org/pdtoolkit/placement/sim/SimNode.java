@@ -45,6 +45,13 @@ public final class SimNode {
 
     public boolean cut;
     public boolean down;
+
+    /** Whether the leader sees this member's log as behind. */
+    public boolean behind;
+
+    /** Whether this member reports that it lacks the leader's regions. */
+    public boolean lacksRegions;
+
     public boolean loseRenewals;
 
     /** If set, no request reaches the Raft group and each one times out. */

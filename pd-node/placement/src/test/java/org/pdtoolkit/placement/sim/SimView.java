@@ -154,6 +154,16 @@ public final class SimView implements Consensus {
     }
 
     @Override
+    public boolean isCaughtUp(long memberId) {
+        return raft.nodes().stream().noneMatch(each -> each.id == memberId && each.behind);
+    }
+
+    @Override
+    public boolean holdsRegions(long memberId) {
+        return raft.nodes().stream().noneMatch(each -> each.id == memberId && each.lacksRegions);
+    }
+
+    @Override
     public CompletableFuture<Void> transferLeader(long target) {
         return raft.transfer(node, target);
     }

@@ -27,6 +27,7 @@ import org.pdtoolkit.pdapi.http.ClusterEndpoints;
 import org.pdtoolkit.placement.PdLeadership.Election;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.Voting;
 import org.pdtoolkit.tests.support.Await;
 
 /**
@@ -143,12 +144,21 @@ class HttpApiTest {
     @Test
     void anyMemberTellsTheLastElectionsAlsoWithoutALeader() throws IOException {
         cluster.lead("nobody");
+        Voting.Vote refusal = new Voting.Vote("pd3", "refused", "its log is newer", 18);
+        Voting.Round round = new Voting.Round("pd2", "pre-vote", 7, 20, List.of(refusal));
+        Voting voting = new Voting(2900, List.of(round), 1);
         cluster.placement("pd2").elections =
-                List.of(new Election(1_700_000_000_000L, 7, "pd2", "pd1", "gone", 1200, 3, 9));
+                List.of(
+                        new Election(
+                                1_700_000_000_000L, 7, "pd2", "pd1", "gone", 1200, 3, 9, voting));
         assertEquals(
                 "[{\"time\":\"2023-11-14T22:13:20Z\",\"term\":7,\"leader\":\"pd2\","
                         + "\"previous_leader\":\"pd1\",\"cause\":\"gone\",\"leaderless_ms\":1200,"
-                        + "\"claim_ms\":3,\"prepare_ms\":9}]",
+                        + "\"claim_ms\":3,\"prepare_ms\":9,\"detection_ms\":2900,"
+                        + "\"omitted_rounds\":1,\"rounds\":[{\"candidate\":\"pd2\","
+                        + "\"kind\":\"pre-vote\",\"term\":7,\"before_ms\":20,\"votes\":[{"
+                        + "\"voter\":\"pd3\",\"result\":\"refused\","
+                        + "\"reason\":\"itslogisnewer\",\"before_ms\":18}]}]}]",
                 get("pd2", "/pd/api/v1/members/elections").body().replaceAll("\\s", ""));
     }
 

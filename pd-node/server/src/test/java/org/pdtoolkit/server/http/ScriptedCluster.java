@@ -33,6 +33,7 @@ import org.pdtoolkit.pdapi.http.MemberClient;
 import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.pdapi.http.member.AllocatorEndpoints;
 import org.pdtoolkit.pdapi.http.member.MemberEndpoints;
+import org.pdtoolkit.placement.WriteDrain;
 import org.pdtoolkit.server.observe.NodeMetrics;
 import org.pdtoolkit.server.observe.ProcessMetrics;
 
@@ -106,7 +107,7 @@ public final class ScriptedCluster implements AutoCloseable {
                         new AllocatorEndpoints(node.placement),
                         new ClusterEndpoints(node.placement, () -> info, () -> 3)),
                 call -> CompletableFuture.completedFuture(HttpReply.empty(418)),
-                Optional.of(new PdApi(node.placement, client, name, 0, timer)));
+                Optional.of(new PdApi(node.placement, new WriteDrain(), client, name, 0, timer)));
     }
 
     /** Removes a member from every node's member list. Returns false if no member has that ID. */

@@ -82,8 +82,10 @@ final class QueryRegionStream implements StreamObserver<QueryRegionRequest> {
     }
 
     private Optional<ErrorRow> error() {
+        // Read before the leadership, because a leader that steps down clears this second.
+        boolean bootstrapped = checks.bootstrapped();
         if (checks.serving()) {
-            return checks.bootstrapped()
+            return bootstrapped || checks.bootstrapped()
                     ? Optional.empty()
                     : Optional.of(ErrorCatalogue.NOT_BOOTSTRAPPED);
         }

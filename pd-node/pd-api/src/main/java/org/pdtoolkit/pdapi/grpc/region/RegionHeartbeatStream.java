@@ -164,7 +164,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
             return;
         }
         if (!checks.bootstrapped()) {
-            notBootstrapped();
+            checks.leaderChangeRefusal().ifPresentOrElse(this::end, this::notBootstrapped);
             return;
         }
         try {

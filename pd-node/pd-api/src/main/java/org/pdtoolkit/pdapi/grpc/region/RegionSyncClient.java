@@ -33,6 +33,7 @@ public final class RegionSyncClient implements AutoCloseable {
     /** Interval for checking whether the leader has changed. */
     public static final long TICK_MILLIS = 1_000;
 
+    private static final int GRACE_TICKS = 30;
     private static final Logger LOG = LogManager.getLogger(RegionSyncClient.class);
 
     private final PdLeadership leadership;
@@ -44,6 +45,9 @@ public final class RegionSyncClient implements AutoCloseable {
     private final MemberChannels channels;
 
     private long followed;
+
+    /** For how many more ticks the regions count as current without a sync. */
+    private volatile int graceTicks;
 
     /** The stream from the leader, or null if there is none. */
     private volatile Stream stream;
@@ -76,12 +80,25 @@ public final class RegionSyncClient implements AutoCloseable {
     }
 
     /**
+     * Returns whether this member could lead with the regions that it has: it leads or is in sync,
+     * or that was so a moment ago. A change of leader interrupts every follower's sync.
+     */
+    public boolean holdsRegions() {
+        return isCurrent() || graceTicks > 0;
+    }
+
+    private boolean isCurrent() {
+        return isInSync() || identity.bootstrapped();
+    }
+
+    /**
      * Opens a stream to the leader if the leader has changed or the previous stream has ended.
      *
      * @param bootstrapped whether this member has seen the cluster's bootstrap. A leader refuses
      *     the stream before that, so the same leader is not asked again
      */
     public void tick(boolean bootstrapped) {
+        graceTicks = isCurrent() ? GRACE_TICKS : Math.max(0, graceTicks - 1);
         Optional<Member> leader = leadership.serving() ? Optional.empty() : leadership.leader();
         long wanted = leader.map(Member::id).orElse(0L);
         Stream current = stream;
@@ -101,6 +118,7 @@ public final class RegionSyncClient implements AutoCloseable {
     /** Discards the sync position, so that the next stream performs a full sync. Thread-safe. */
     public void restart() {
         history.restart(0);
+        graceTicks = 0;
         Stream current = stream;
         if (current != null) {
             current.cancel();
@@ -146,7 +164,7 @@ public final class RegionSyncClient implements AutoCloseable {
         }
 
         void cancel() {
-            ended = true;
+            stopped();
             server.cancel("the follower closed the region sync stream", null);
         }
 
@@ -182,6 +200,7 @@ public final class RegionSyncClient implements AutoCloseable {
             regions.forEach(history::add);
             if (!inSync && !ended) {
                 inSync = true;
+                graceTicks = GRACE_TICKS;
                 LOG.info(
                         "this follower's region cache is in sync with the PD leader: next={}",
                         history.next());

@@ -40,7 +40,7 @@ final class ReportBucketsStream implements StreamObserver<ReportBucketsRequest> 
         if (ended) {
             return;
         }
-        if (!checks.bootstrapped()) {
+        if (!checks.bootstrapped() && checks.leaderChangeRefusal().isEmpty()) {
             ended = true;
             ErrorCatalogue row = ErrorCatalogue.NOT_BOOTSTRAPPED;
             UnaryResponses.replyWithError(

@@ -53,14 +53,9 @@ public final class ReadyEndpoints implements HttpEndpoints {
     /**
      * This member's progress in loading the cluster state.
      *
-     * @param regionsLoaded whether the member has loaded the regions, which it needs to take over
-     *     as leader
+     * @param ready whether the member has the leader's regions, or knows that there are none
      */
-    public record LoadState(boolean bootstrapped, boolean regionsLoaded) {
-        boolean ready() {
-            return !bootstrapped || regionsLoaded;
-        }
-    }
+    public record LoadState(boolean bootstrapped, boolean ready) {}
 
     private final HealthChecks checks;
     private final Supplier<CompletionStage<LoadState>> knowledge;
@@ -133,10 +128,11 @@ public final class ReadyEndpoints implements HttpEndpoints {
      * quorum.
      */
     private CompletionStage<HttpReply> ready(HttpCall call, List<String> variables) {
-        return knowledge
-                .get()
+        CompletionStage<Optional<String>> quorum = checks.quorumFailure();
+        // Read the state second: a member that has just joined does not know of the bootstrap.
+        return quorum.thenCompose(caughtUp -> knowledge.get())
                 .thenCombine(
-                        checks.quorumFailure(),
+                        quorum,
                         (known, noQuorum) -> {
                             int status = known.ready() && noQuorum.isEmpty() ? 200 : 500;
                             if (!Query.has(call, "verbose")) {
@@ -150,8 +146,7 @@ public final class ReadyEndpoints implements HttpEndpoints {
                                                 json.writeStartObject();
                                                 json.writeBooleanField(
                                                         "region_loaded",
-                                                        known.bootstrapped()
-                                                                && known.regionsLoaded());
+                                                        known.bootstrapped() && known.ready());
                                                 json.writeBooleanField(
                                                         "is_bootstrapped", known.bootstrapped());
                                                 json.writeEndObject();

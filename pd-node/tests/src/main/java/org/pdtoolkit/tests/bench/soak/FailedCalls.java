@@ -11,6 +11,8 @@ import org.pdtoolkit.tests.process.PdEndpoints;
 final class FailedCalls implements PdEndpoints.FailureListener {
     private final Violations violations;
     private boolean faulty = true;
+    private boolean planned;
+    private long plannedAt;
     private long recoveredAt;
     private long calmNanos;
     private long count;
@@ -24,7 +26,14 @@ final class FailedCalls implements PdEndpoints.FailureListener {
         faulty = true;
     }
 
+    /** Marks the current fault as a planned change of leader, which no HTTP request may notice. */
+    synchronized void faultIsPlanned() {
+        planned = true;
+        plannedAt = System.nanoTime();
+    }
+
     synchronized void recovered() {
+        planned = false;
         faulty = false;
         recoveredAt = System.nanoTime();
     }
@@ -34,6 +43,8 @@ final class FailedCalls implements PdEndpoints.FailureListener {
         count++;
         if (!faulty && startNanos - recoveredAt > 0) {
             violations.add(call + " failed without a fault: " + error);
+        } else if (planned && startNanos - plannedAt > 0 && call.equals(HttpLoad.NAME)) {
+            violations.add(call + " failed during a leader transfer: " + error);
         }
     }
 

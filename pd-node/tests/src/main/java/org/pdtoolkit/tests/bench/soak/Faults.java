@@ -48,7 +48,7 @@ final class Faults {
     }
 
     /** Injects the next fault, ends it after a few seconds, and returns its description. */
-    String injectNext() throws InterruptedException {
+    String injectNext(Runnable onPlanned) throws InterruptedException {
         if (deck.isEmpty()) {
             deck.addAll(List.of(Kind.values()));
             Collections.shuffle(deck, random);
@@ -60,6 +60,9 @@ final class Faults {
         String leader = cluster.leader();
         String mortal = pick(coin, leader, SURVIVOR);
         String follower = pick(coin, leader);
+        if (kind == Kind.TRANSFER) {
+            onPlanned.run();
+        }
         String target =
                 switch (kind) {
                     case KILL_LEADER ->

@@ -10,6 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Reads PD's HTTP API and etcd's gateway at each member in turn, without retries. Thread-safe. */
 final class HttpLoad {
+    /** The name under which the failures of {@link #step} are reported. */
+    static final String NAME = "an HTTP request";
+
     private static final long STALL_NANOS = 3_000_000_000L;
 
     /** A request, and a part of its response. */

@@ -154,7 +154,7 @@ final class SoakRun implements AutoCloseable {
                 () -> bursts = new BurstLoad(cluster, options.seed(), violations));
         load.repeat("a burst", 1_000, bursts::step);
         for (int i = 0; i < HTTP_CLIENTS; i++) {
-            load.repeat("an HTTP request", 200, http::step);
+            load.repeat(HttpLoad.NAME, 200, http::step);
         }
         load.repeat("a slow HTTP reader", 5_000, http::readSlowly);
         for (String member : SoakCluster.MEMBERS) {
@@ -184,7 +184,9 @@ final class SoakRun implements AutoCloseable {
             stalledRounds++;
         }
         failures.faultBegins();
-        String fault = faults.injectNext() + (stalled ? ", with stalled logs" : "");
+        String fault =
+                faults.injectNext(failures::faultIsPlanned)
+                        + (stalled ? ", with stalled logs" : "");
         long recovery = awaitRecovery();
         failures.recovered();
         // However long the recovery took, a third of a round has no fault.

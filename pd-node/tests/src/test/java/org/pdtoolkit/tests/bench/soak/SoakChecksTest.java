@@ -99,6 +99,20 @@ class SoakChecksTest {
     }
 
     @Test
+    void onlyATransferIsNoExcuseForAFailedHttpRequest() {
+        Violations violations = new Violations(line -> {});
+        FailedCalls failures = new FailedCalls(violations);
+        failures.onFailure(HttpLoad.NAME, System.nanoTime(), "during a kill");
+        failures.faultIsPlanned();
+        failures.onFailure("a timestamp request", System.nanoTime() + 1, "not leader");
+        assertEquals(List.of(), violations.first());
+
+        failures.onFailure(HttpLoad.NAME, System.nanoTime() + 1, "status 500");
+
+        assertEquals(1, violations.first().size());
+    }
+
+    @Test
     void waitingForAHeartbeatIsNoFailedCallButARetriedCallIsOne(@TempDir Path directory)
             throws IOException {
         Violations violations = new Violations(line -> {});
