@@ -50,7 +50,7 @@ class CompletionSlotsTest {
         before.remove("");
         for (PositionalParamSpec positional : spec.positionalParameters()) {
             check(before, HelpPage.path(spec) + " " + positional.paramLabel());
-            before.add("1");
+            before.add(positional.paramLabel().equals("KEY") ? "max-replicas" : "1");
         }
         HelpPage.ownFlags(spec).forEach(option -> visit(spec, option));
         HelpPage.children(spec).forEach(this::visit);

@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -65,8 +66,21 @@ class MemberRemovalTest {
         Cli cli = typing("pd33\n", "name", "pd33");
 
         assertEquals(3, cli.exit());
-        assertTrue(cli.err().contains("did you mean pd3?"), cli.err());
+        assertTrue(cli.err().contains("no member named 'pd33'"), cli.err());
+        assertFalse(cli.err().contains("did you mean"), cli.err());
         assertEquals(0, removals());
+    }
+
+    @Test
+    void anUnknownNamePointsToTheMemberThatHasNotStarted() {
+        pd.on(MEMBERS, 200, "{\"members\":[{\"name\":\"pd3\",\"member_id\":1},{\"member_id\":77}]}")
+                .on(PD3.replace("pd3", "pd4"), 404, "\"not found, pd: pd4\"");
+
+        for (Cli cli : List.of(typing("", "name", "pd4"), typing("", "name", "pd4", "--yes"))) {
+            assertEquals(3, cli.exit(), cli.err());
+            assertTrue(cli.err().contains("'pdctl member delete id 77'"), cli.err());
+            assertFalse(cli.err().contains("did you mean"), cli.err());
+        }
     }
 
     @Test

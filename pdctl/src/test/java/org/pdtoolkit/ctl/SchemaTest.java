@@ -91,6 +91,8 @@ class SchemaTest {
         lines.put("member ok-to-stop", "member ok-to-stop pd1");
         lines.put("store ok-to-stop", "store ok-to-stop 1");
         lines.put("tso allocators", "tso allocators");
+        lines.put("member status", "member status");
+        lines.put("explain leader", "explain leader");
         TreeSet<String> tried = new TreeSet<>(lines.keySet());
         tried.addAll(List.of("gc-state all", "gc-state keyspace", "label isolation"));
         tried.addAll(List.of("log", "member add", "member list", "snapshot save", "tso now"));

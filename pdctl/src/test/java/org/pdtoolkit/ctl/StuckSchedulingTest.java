@@ -67,7 +67,9 @@ class StuckSchedulingTest {
     private Cli run(String line) {
         try (PdServer pd = PdServer.start()) {
             pages.forEach((path, body) -> pd.on("GET " + API + path, 200, body));
-            return Cli.onTerminal(80, ("-u " + pd.url() + " " + line).split(" ", -1));
+            // An error is wrapped on a terminal, except on one that is wide enough.
+            int columns = line.startsWith("wait ") ? 1_000 : 80;
+            return Cli.onTerminal(columns, ("-u " + pd.url() + " " + line).split(" ", -1));
         }
     }
 

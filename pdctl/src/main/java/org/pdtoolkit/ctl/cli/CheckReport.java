@@ -11,11 +11,12 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.render.Colors;
-import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.WordWrap;
+import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.ctl.tidb.TableNames;
 
 /** The findings of a command such as {@code doctor}, in the order of its checks. */
@@ -47,10 +48,16 @@ public final class CheckReport implements TableView, NamedView {
     private final List<Finding> findings = new ArrayList<>();
     private final String commandName;
     private RuntimeException internalError;
+    private boolean folded;
 
     /** Creates an empty report. Next steps refer to the command by the given name. */
     public CheckReport(String commandName) {
         this.commandName = commandName;
+    }
+
+    /** Makes a terminal show the checks that passed in one line. */
+    public void foldPassed() {
+        folded = true;
     }
 
     public void ok(String check, String text) {
@@ -136,6 +143,7 @@ public final class CheckReport implements TableView, NamedView {
     @Override
     public View withNames(TableNames names) {
         CheckReport named = new CheckReport(commandName);
+        named.folded = folded;
         for (Finding one : findings) {
             named.add(
                     one.check(),
@@ -174,7 +182,9 @@ public final class CheckReport implements TableView, NamedView {
     /** Prints the table, then the next steps, those of failed checks first. */
     @Override
     public String render(Screen screen, Colors paint) {
-        StringBuilder text = new StringBuilder(table().text(screen.columns(), paint));
+        StringBuilder text =
+                new StringBuilder(
+                        folded ? folded(screen, paint) : table().text(screen.columns(), paint));
         List<Finding> problems =
                 findings.stream()
                         .filter(finding -> finding.verdict() != Verdict.OK)
@@ -185,7 +195,7 @@ public final class CheckReport implements TableView, NamedView {
         }
         for (Finding finding : problems) {
             String label = finding.check() + ":";
-            String step = wrapped(label + " " + paint.sanitize(finding.step()), screen.width());
+            String step = WordWrap.of(label + " " + paint.sanitize(finding.step()), screen.width());
             Colors.Style style =
                     finding.verdict() == Verdict.FAILED ? Colors.Style.BAD : Colors.Style.WARNING;
             text.append(paint.as(style, label)).append(step.substring(label.length())).append('\n');
@@ -200,18 +210,32 @@ public final class CheckReport implements TableView, NamedView {
         return text.toString();
     }
 
-    private static String wrapped(String text, int columns) {
-        StringBuilder lines = new StringBuilder();
-        int width = 0;
-        for (String word : text.split(" ", -1)) {
-            if (width > 0) {
-                boolean fits = width + 1 + SafeText.width(word) <= columns;
-                lines.append(fits ? " " : "\n  ");
-                width = fits ? width + 1 : 2;
-            }
-            lines.append(word);
-            width += SafeText.width(word);
-        }
-        return lines.toString();
+    /** Lists the problems, and only the names of the checks that passed. */
+    private String folded(Screen screen, Colors paint) {
+        Table all = table();
+        List<List<String>> problems =
+                all.rows().stream().filter(row -> !row.get(1).equals(Verdict.OK.word)).toList();
+        List<String> passed =
+                findings.stream()
+                        .map(Finding::check)
+                        .distinct()
+                        .filter(
+                                check ->
+                                        problems.stream()
+                                                .noneMatch(row -> row.get(0).equals(check)))
+                        .toList();
+        String summary =
+                "%s passed: %s. '%s --all' shows them."
+                        .formatted(
+                                Words.count(passed.size(), "check"),
+                                String.join(", ", passed),
+                                commandName);
+        String table =
+                problems.isEmpty()
+                        ? ""
+                        : new Table(all.headings(), problems).text(screen.columns(), paint) + "\n";
+        return passed.isEmpty()
+                ? table
+                : table + WordWrap.of(paint.sanitize(summary), screen.width()) + "\n";
     }
 }

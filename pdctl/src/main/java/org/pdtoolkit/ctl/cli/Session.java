@@ -6,9 +6,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CredentialFiles;
+import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -31,6 +33,9 @@ public final class Session {
 
         /** Runs a command, and throws its {@link CtlException} instead of printing it. */
         void execute(Session session, String[] words);
+
+        /** Prints a failure, and returns its exit code. */
+        ExitCode report(Session session, CtlException failure);
     }
 
     private final Runner runner;
@@ -38,6 +43,7 @@ public final class Session {
     private Settings settings;
     private final Cancellation cancellation = new Cancellation();
     private PdClient client;
+    private UnaryOperator<Connection> router;
     private Map<String, String> aliases = Map.of();
     private boolean interactive;
     private String location = "";
@@ -207,6 +213,23 @@ public final class Session {
         } finally {
             settings = outer;
         }
+    }
+
+    /** Prints a failure that belongs to no command, and returns its exit code. */
+    public ExitCode report(CtlException failure) {
+        return runner.report(this, failure);
+    }
+
+    /** Sets the function that replaces the addresses of a connection that no longer respond. */
+    public void setRouter(UnaryOperator<Connection> other) {
+        router = other;
+    }
+
+    /** Returns the settings with addresses that respond, as far as this session knows others. */
+    public Settings route(Settings wanted) {
+        return router == null
+                ? wanted
+                : wanted.at(router.apply(wanted.connection()), wanted.context());
     }
 
     /** Cancels the running command, if any. */

@@ -41,6 +41,16 @@ public record Settings(
         return new Settings(connection, format, jq, debug, context, others);
     }
 
+    /** Returns a copy for another cluster or member. */
+    public Settings at(Connection otherConnection, Context otherContext) {
+        return new Settings(otherConnection, format, jq, debug, otherContext, switches);
+    }
+
+    /** Returns a copy with another output format. */
+    public Settings as(Format other) {
+        return new Settings(connection, other, jq, debug, context, switches);
+    }
+
     /** Returns a copy with another context, but the same connection. */
     Settings in(Context other) {
         return new Settings(connection, format, jq, debug, other, switches);

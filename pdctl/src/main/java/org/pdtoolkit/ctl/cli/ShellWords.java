@@ -54,6 +54,20 @@ public final class ShellWords {
         return lines;
     }
 
+    /** Returns the index of the first {@code |} or {@code >} that is not quoted, or -1. */
+    public static int operator(String line) {
+        ShellWords scanner = new ShellWords();
+        for (int i = 0; i < line.length(); i++) {
+            char c = line.charAt(i);
+            boolean literal = scanner.quote != 0 || scanner.afterBackslash || scanner.inComment;
+            if (!literal && (c == '|' || c == '>')) {
+                return i;
+            }
+            scanner.accept(c);
+        }
+        return -1;
+    }
+
     /** Scans the next character. Returns true if it is the newline that ends the command. */
     boolean accept(char c) {
         if (inComment) {

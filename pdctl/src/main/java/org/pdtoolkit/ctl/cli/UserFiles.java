@@ -24,7 +24,7 @@ public final class UserFiles {
         return expandHome(call.session().console(), name);
     }
 
-    static String expandHome(Console console, String name) {
+    public static String expandHome(Console console, String name) {
         return name.startsWith("~/") ? console.env("HOME") + name.substring(1) : name;
     }
 

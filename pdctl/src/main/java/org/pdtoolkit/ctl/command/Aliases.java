@@ -10,10 +10,19 @@ import org.pdtoolkit.ctl.cli.ShellWords;
 final class Aliases {
     private Aliases() {}
 
+    /** Drops a leading "pdctl", so that hints and the manual can be pasted. */
+    static String[] withoutProgram(String[] words, Map<String, String> aliases) {
+        return words.length > 0 && words[0].equals("pdctl") && !aliases.containsKey("pdctl")
+                ? Arrays.copyOfRange(words, 1, words.length)
+                : words;
+    }
+
     /** Replaces an alias in the command position with its expansion. Expansion is not recursive. */
     static String[] expanded(String[] words, Map<String, String> aliases) {
         int first = CommandTree.firstWord(words);
-        if (first < 0 || CommandTree.TOP_LEVEL_NAMES.contains(words[first])) {
+        if (first < 0
+                || (CommandTree.TOP_LEVEL_NAMES.contains(words[first])
+                        && !SessionCommands.NAMES.contains(words[first]))) {
             return words;
         }
         String line =

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command;
 
+import java.util.List;
 import org.pdtoolkit.ctl.cli.ConfigFile;
 import org.pdtoolkit.ctl.cli.EnvironmentOverrides;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
@@ -16,6 +17,9 @@ import org.pdtoolkit.ctl.render.Console;
 
 /** Parses and runs a command line, and turns every failure into a message and an exit code. */
 public final class CommandRunner implements Session.Runner {
+    /** The commands that do not wait for the shell to find a member that responds. */
+    private static final List<String> LOCAL =
+            List.of("help", "exit", "timing", "output", "connect", "context", "source", "watch");
 
     /**
      * The startup options from the process's command line.
@@ -79,11 +83,16 @@ public final class CommandRunner implements Session.Runner {
     @Override
     public ExitCode run(Session session, String line) {
         try {
-            String[] words = ShellWords.split(line);
+            String[] words = Aliases.withoutProgram(ShellWords.split(line), session.aliases());
             return words.length == 0 ? ExitCode.OK : run(session, words);
         } catch (CtlException e) {
-            return ErrorReport.print(session, new String[0], e);
+            return report(session, e);
         }
+    }
+
+    @Override
+    public ExitCode report(Session session, CtlException failure) {
+        return ErrorReport.print(session, new String[0], failure);
     }
 
     /** Runs a command that is already split into words. */
@@ -110,11 +119,14 @@ public final class CommandRunner implements Session.Runner {
             }
             if (line.action() == null) {
                 throw CtlException.usage(
-                        "the line has flags but no command", "'help' lists the commands");
+                        "the line has flags but no command",
+                        "'connect' and 'output' change this session; 'help' lists the commands");
             }
             Settings settings = GlobalOptions.resolve(line, session);
             session.warnOfExposedSecrets(settings.connection());
-            runAction(session, settings, line);
+            boolean own =
+                    line.has("--pd") || line.path().stream().limit(1).anyMatch(LOCAL::contains);
+            runAction(session, own ? settings : session.route(settings), line);
         } catch (CtlException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {

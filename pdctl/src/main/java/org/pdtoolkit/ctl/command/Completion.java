@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.DependentValues;
 import org.pdtoolkit.ctl.client.CtlException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -49,9 +50,9 @@ public final class Completion {
         List<String> before = expanded(aliases, typed);
         CommandSpec spec = TREE;
         OptionSpec open = null;
-        int arguments = 0;
+        List<String> arguments = new ArrayList<>();
         for (int i = 0; i <= before.size(); i++) {
-            if (open == null && holdsCommand(spec, arguments)) {
+            if (open == null && holdsCommand(spec, arguments.size())) {
                 boolean help = HelpPage.path(spec).equals("help");
                 List<String> rest = before.subList(i, before.size());
                 List<Suggestion> inner = of(help ? Map.of() : aliases, rest, begun, names);
@@ -67,10 +68,10 @@ public final class Completion {
             } else if (word.startsWith("-")) {
                 OptionSpec option = spec.findOption(word);
                 open = option != null && option.arity().max() > 0 ? option : null;
-            } else if (spec.subcommands().containsKey(word)) {
+            } else if (arguments.isEmpty() && spec.subcommands().containsKey(word)) {
                 spec = spec.subcommands().get(word).getCommandSpec();
             } else if (i < before.size()) {
-                arguments++;
+                arguments.add(word);
             }
         }
         List<Suggestion> words = new ArrayList<>();
@@ -82,7 +83,7 @@ public final class Completion {
             }
         } else {
             addWords(words, spec, arguments, names);
-            if (spec == TREE && arguments == 0) {
+            if (spec == TREE && arguments.isEmpty()) {
                 aliases.forEach(
                         (own, line) -> words.add(new Suggestion(own, "Alias for: " + line)));
             }
@@ -92,7 +93,10 @@ public final class Completion {
 
     private static List<String> expanded(Map<String, String> aliases, List<String> words) {
         try {
-            return List.of(Aliases.expanded(words.toArray(new String[0]), aliases));
+            return List.of(
+                    Aliases.expanded(
+                            Aliases.withoutProgram(words.toArray(new String[0]), aliases),
+                            aliases));
         } catch (CtlException e) {
             // Leave a malformed alias unexpanded. The error is reported when the user runs it.
             return words;
@@ -140,8 +144,9 @@ public final class Completion {
     private static void addWords(
             List<Suggestion> words,
             CommandSpec spec,
-            int arguments,
+            List<String> typed,
             Function<CompletionSource, List<String>> names) {
+        int arguments = typed.size();
         if (arguments == 0) {
             for (CommandSpec child : HelpPage.children(spec)) {
                 words.add(new Suggestion(child.name(), child.usageMessage().description()[0]));
@@ -152,7 +157,12 @@ public final class Completion {
             // as the first word of the argument, so suggest them only there.
             boolean begins = positional.paramLabel().contains(" | ");
             boolean here = !begins || positional.index().min() == arguments;
-            if (here && positional.index().contains(arguments)) {
+            if (!positional.index().contains(arguments)) {
+                continue;
+            }
+            if (positional.completionCandidates() instanceof DependentValues dependent) {
+                addValues(words, dependent.after().apply(typed), names);
+            } else if (here) {
                 addValues(words, CompletionValues.values(spec, positional), names);
             }
         }

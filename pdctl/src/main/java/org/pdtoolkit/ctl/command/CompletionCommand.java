@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.DependentValues;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Resources;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -75,7 +76,9 @@ final class CompletionCommand {
         for (PositionalParamSpec positional : spec.positionalParameters()) {
             List<String> values = CompletionValues.values(spec, positional);
             if (!values.isEmpty()) {
-                boolean several = positional.index().max() == Integer.MAX_VALUE;
+                boolean several =
+                        positional.index().max() == Integer.MAX_VALUE
+                                && !(positional.completionCandidates() instanceof DependentValues);
                 text.append("            ((args ").append(several ? ">=" : "==").append(' ');
                 text.append(index).append(")) && values=").append(quoted(values)).append('\n');
             }

@@ -9,8 +9,10 @@ import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.ctl.render.WordWrap;
 
 /**
  * Prints a failure to standard error, as JSON if the output format is JSON and as text otherwise.
@@ -40,8 +42,11 @@ final class ErrorReport {
         if (!failure.serverCode().isEmpty()) {
             text.append(" [").append(failure.serverCode()).append(']');
         }
+        Console.Tty tty = session.console().tty();
+        int columns = tty.err() ? tty.columns() : 0;
+        text = new StringBuilder(WordWrap.of(text.toString(), columns));
         if (!hint.isEmpty()) {
-            text.append("\nhint: ").append(SafeText.oneLine(hint));
+            text.append('\n').append(WordWrap.of("hint: " + SafeText.oneLine(hint), columns));
         }
         if (session.settings().debug() || Arrays.asList(words).contains("--debug")) {
             for (Throwable c = failure.getCause(); c != null; c = c.getCause()) {

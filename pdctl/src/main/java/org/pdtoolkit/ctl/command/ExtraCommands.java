@@ -11,6 +11,7 @@ import org.pdtoolkit.ctl.command.live.EventsCommand;
 import org.pdtoolkit.ctl.command.live.TopCommand;
 import org.pdtoolkit.ctl.command.live.WaitCommand;
 import org.pdtoolkit.ctl.command.live.WatchCommand;
+import org.pdtoolkit.ctl.command.member.LeaderExplanation;
 import org.pdtoolkit.ctl.command.member.MemberNamesCommand;
 import org.pdtoolkit.ctl.command.migrate.MigrateCommand;
 import org.pdtoolkit.ctl.command.migrate.TiupCommand;
@@ -42,6 +43,8 @@ final class ExtraCommands {
                     "watch",
                     "source",
                     "timing",
+                    "connect",
+                    "output",
                     "schema",
                     "version",
                     "help",
@@ -59,6 +62,8 @@ final class ExtraCommands {
             case "debug" -> DebugCommand.node(new CommandRunner(), CommandTree::byPath);
             case "source" -> SourceCommand.node();
             case "timing" -> TimingCommand.node();
+            case "connect" -> SessionCommands.connect();
+            case "output" -> SessionCommands.output();
             case "context" -> ContextCommand.node();
             case "doctor" -> DoctorCommand.node();
             case "recover" -> RecoverCommand.node();
@@ -68,7 +73,7 @@ final class ExtraCommands {
             case "table" -> TableCommand.node();
             case "key" -> KeyCommand.node();
             case "kv" -> KvCommand.node();
-            case "explain" -> ExplainCommand.node();
+            case "explain" -> ExplainCommand.node().with(LeaderExplanation.node());
             case "watch" -> WatchCommand.node();
             case "schema" -> SchemaCommand.node();
             case "version" -> VersionCommand.node();

@@ -28,6 +28,30 @@ final class HelpTopics {
                    pdctl [-f FILE]   start the shell, or run FILE or piped commands
             """;
 
+    private static final String SHELL = "shell";
+
+    private static final String SHELL_PAGE =
+            """
+            pdctl without a command starts the shell. A line is a command, with or without
+            the word pdctl. The prompt names the address or context, and the PD leader.
+
+              store | grep Down       pipe the output to a program, which sh runs
+              config show > old.json  write the output to a file; >> appends
+              output json             set the format of this session; auto resets it
+              connect ADDR|CONTEXT    change the cluster
+              watch 1 member status   repeat a command
+              timing on               show how long each command takes
+              source FILE             run the commands in a file
+
+              Tab completes, Up and Ctrl-R search the history, and Ctrl-L clears the screen.
+              Ctrl-C cancels a command, and Ctrl-D or exit ends the shell.
+
+            Quotes and backslashes work as in sh, and nothing is expanded. Quote a | or >
+            that belongs to an argument. A line that starts with a space is not saved.
+            If the shell's member stops responding, the shell turns to another member of
+            the same cluster, and says so.
+            """;
+
     private HelpTopics() {}
 
     private static Map<String, List<String>> groups() {
@@ -48,6 +72,8 @@ final class HelpTopics {
                 "sessions",
                 List.of(
                         "context",
+                        "connect",
+                        "output",
                         "wait",
                         "watch",
                         "source",
@@ -61,13 +87,14 @@ final class HelpTopics {
     }
 
     static boolean has(String topic) {
-        return GROUPS.containsKey(topic) || topic.equals(FLAGS) || topic.equals(ALL);
+        return GROUPS.containsKey(topic) || List.of(FLAGS, SHELL, ALL).contains(topic);
     }
 
     /** Returns the names of the help topics. */
     static List<String> names() {
         List<String> names = new ArrayList<>(GROUPS.keySet());
         names.add(FLAGS);
+        names.add(SHELL);
         names.add(ALL);
         return names;
     }
@@ -84,12 +111,15 @@ final class HelpTopics {
         }
         HelpPage.section(text, "Flags", flags);
         return text.append("Example: pdctl -u http://127.0.0.1:2379 top\n")
-                .append("More help: pdctl help GROUP|all|flags; exit codes and files: man pdctl\n")
+                .append("More help: pdctl help GROUP|all|flags|shell; exit codes: man pdctl\n")
                 .toString();
     }
 
     /** Returns the help page of a topic. */
     static String page(CommandSpec root, String topic) {
+        if (topic.equals(SHELL)) {
+            return SHELL_PAGE;
+        }
         StringBuilder text = new StringBuilder();
         if (topic.equals(FLAGS)) {
             HelpPage.section(text, "Global flags", HelpPage.rows(HelpPage.globalFlags(root)));

@@ -8,7 +8,7 @@ final class ShellSyntaxHints {
     static final Map<String, String> ALIASES = Map.of("quit", "exit", "q", "exit", "?", "help");
 
     private static final String NO_PIPES =
-            "pipes and redirection are not supported here; use --jq, or run 'pdctl"
+            "only the interactive shell has pipes and redirection; use --jq, or run 'pdctl"
                     + " COMMAND' in your system shell";
     private static final String ONE_A_LINE =
             "enter one command per line; pasted lines run in order";

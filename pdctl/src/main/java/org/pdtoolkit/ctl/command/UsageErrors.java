@@ -22,6 +22,15 @@ final class UsageErrors {
     /** The words that users try in order to show something. */
     private static final List<String> READ_VERBS = List.of("show", "list", "get", "ls");
 
+    /** Topics that users type as commands, with the commands that cover them. */
+    private static final Map<String, String> TOPICS =
+            Map.of(
+                    "raft", "member status",
+                    "election", "explain leader",
+                    "elections", "member history",
+                    "priority", "member leader_priority",
+                    "priorities", "member leader_priority");
+
     private UsageErrors() {}
 
     static CtlException explain(ParameterException e) {
@@ -100,6 +109,9 @@ final class UsageErrors {
      * objects.
      */
     private static String meant(CommandSpec spec, String word) {
+        if (TOPICS.containsKey(word) && path(spec).matches("|member( leader)?|explain")) {
+            return TOPICS.get(word);
+        }
         String prefix = path(spec).isEmpty() ? "" : path(spec) + " ";
         Set<String> children = spec.subcommands().keySet();
         // For a word that asks to read, never suggest a command that writes, such as "set" for

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 
@@ -37,6 +38,9 @@ public final class Console {
             this(in, out, err, columns, 0, true);
         }
     }
+
+    /** The exception message for a write to a child process that has exited. */
+    private static final String PROGRAM_ENDED = "Stream closed";
 
     private static final List<String> HEADS = List.of("pdctl:", "hint:", "note:", "warning:");
 
@@ -124,6 +128,20 @@ public final class Console {
         return text.toString(StandardCharsets.UTF_8);
     }
 
+    /** Runs an action with standard output going to a stream that is not a terminal. */
+    public <T> T redirected(OutputStream target, Supplier<T> action) {
+        OutputStream shownOut = out;
+        boolean terminal = tty.out();
+        out = target;
+        tty = new Tty(tty.in(), false, tty.err(), tty.columns(), tty.rows(), tty.unicode());
+        try {
+            return action.get();
+        } finally {
+            out = shownOut;
+            tty = new Tty(tty.in(), terminal, tty.err(), tty.columns(), tty.rows(), tty.unicode());
+        }
+    }
+
     /** Returns an environment variable, or an empty string if it is not set. */
     public String env(String name) {
         return env.getOrDefault(name, "");
@@ -148,7 +166,7 @@ public final class Console {
      * {@link SafeText}.
      */
     public void writeStyled(String text) {
-        boolean high = tty.rows() > 0 && text.lines().count() >= tty.rows();
+        boolean high = tty.out() && tty.rows() > 0 && text.lines().count() >= tty.rows();
         if (capturing || !high || !pager.test(text)) {
             write(text);
         }
@@ -173,7 +191,7 @@ public final class Console {
             out.flush();
         } catch (IOException e) {
             String why = String.valueOf(e.getMessage());
-            if (why.contains(BROKEN_PIPE)) {
+            if (why.contains(BROKEN_PIPE) || why.equals(PROGRAM_ENDED)) {
                 throw new CtlException(ExitCode.BROKEN_PIPE, "the output was closed", "", e);
             }
             boolean closed = why.contains("Bad file descriptor");

@@ -38,6 +38,7 @@ public final class Shell {
     private final Session session;
     private final Terminal terminal;
     private volatile ClusterCache cluster;
+    private Reconnector reconnector;
     private final LineReader reader;
     private volatile boolean reading;
 
@@ -45,6 +46,7 @@ public final class Shell {
         this.session = session;
         this.terminal = terminal;
         this.cluster = cluster;
+        this.reconnector = new Reconnector(cluster.connection(), session.console()::note);
         LineReaderBuilder builder =
                 LineReaderBuilder.builder()
                         .appName("pdctl")
@@ -110,6 +112,7 @@ public final class Shell {
 
     ExitCode loop() {
         session.setInteractive();
+        session.setRouter(this::route);
         session.console().setPrompter(this::ask);
         session.console().setSizeProbe(this::measure);
         session.console().setPager(new Pager(session.console())::show);
@@ -128,14 +131,38 @@ public final class Shell {
             // was typed.
             measure();
             run(ShellWords.lines(text));
-            if (cluster.connection().equals(session.settings().connection())) {
-                cluster.expire();
-            } else {
-                cluster = new ClusterCache(session.settings().connection());
-                cluster.onLateRefresh(this::showNewPrompt);
-            }
+            followCluster(text.isBlank());
         }
         return ExitCode.OK;
+    }
+
+    private Connection route(Connection wanted) {
+        reconnector.learn(cluster.last().members());
+        return reconnector.route(wanted);
+    }
+
+    /**
+     * Points the prompt at the session's cluster, and at the member that responded last.
+     *
+     * @param probe whether to check that member, because no command has done so
+     */
+    private void followCluster(boolean probe) {
+        Connection given = session.settings().connection();
+        if (!given.equals(reconnector.given())) {
+            reconnector = new Reconnector(given, session.console()::note);
+        } else if (probe) {
+            try {
+                route(given);
+            } catch (CtlException e) {
+                // The user has pressed Ctrl-C.
+            }
+        }
+        if (cluster.connection().equals(reconnector.current())) {
+            cluster.expire();
+        } else {
+            cluster = new ClusterCache(reconnector.current());
+            cluster.onLateRefresh(this::showNewPrompt);
+        }
     }
 
     /**
@@ -197,7 +224,7 @@ public final class Shell {
     }
 
     private String prompt(ClusterCache.Snapshot look) {
-        Settings shown = session.settings();
+        Settings shown = session.settings().at(cluster.connection(), session.settings().context());
         if (shown.connection().isOffline()) {
             // Matching a context may resolve host names.
             return Prompt.of(shown, look, session.console().paint());
@@ -219,7 +246,7 @@ public final class Shell {
             if (lines.size() > 1 && !line.isBlank()) {
                 session.console().note("> " + line);
             }
-            ExitCode exit = session.run(line);
+            ExitCode exit = Redirection.run(session, line);
             List<String> rest = lines.subList(i + 1, lines.size());
             long left = rest.stream().filter(l -> !l.isBlank()).count();
             if (exit != ExitCode.OK && left > 0) {
@@ -259,7 +286,7 @@ public final class Shell {
             Members members = cluster.current().members();
             return members == null ? List.of() : members.names();
         }
-        Connection quick = session.settings().connection().withTimeout(NAMES_TIMEOUT);
+        Connection quick = cluster.connection().withTimeout(NAMES_TIMEOUT);
         try {
             return NamesCommand.read(
                     live, session.console(), new PdClient(quick), session.settings().context());

@@ -8,6 +8,7 @@ import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.command.Completion;
 import org.pdtoolkit.ctl.render.SafeText;
 
@@ -51,8 +52,22 @@ final class ShellCompleter implements Completer {
                                 : names.apply(live);
         // List file names without their common directory.
         int folder = begun.lastIndexOf('/') + 1;
-        for (Completion.Suggestion word : Completion.of(aliases, before, begun, known)) {
-            boolean complete = !word.text().endsWith("/");
+        String typed = line.line().substring(0, line.cursor());
+        int operator = ShellWords.operator(typed);
+        List<Completion.Suggestion> words;
+        if (operator < 0) {
+            words = Completion.of(aliases, before, begun, known);
+        } else if (typed.charAt(operator) == '>') {
+            words =
+                    known.apply(CompletionSource.FILES).stream()
+                            .map(file -> new Completion.Suggestion(file, null))
+                            .toList();
+        } else {
+            // The system's shell would interpret a completed name.
+            words = List.of();
+        }
+        for (Completion.Suggestion word : words) {
+            boolean complete = !word.text().endsWith("/") && !word.text().endsWith("=");
             boolean inside = word.text().startsWith(begun.substring(0, folder));
             String shown = inside ? word.text().substring(folder) : word.text();
             candidates.add(

@@ -54,6 +54,10 @@ final class ShellHighlighter extends DefaultHighlighter {
                 text.append(word);
                 continue;
             }
+            if (before.isEmpty() && word.equals("pdctl")) {
+                text.append(word, COMMAND);
+                continue;
+            }
             boolean flag = word.startsWith("-");
             inCommand = inCommand && !flag && isCommand(before, word);
             boolean wrong = before.isEmpty() && !flag && !inCommand && until < line.length();

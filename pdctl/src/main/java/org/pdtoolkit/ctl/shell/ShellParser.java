@@ -9,6 +9,13 @@ import org.pdtoolkit.ctl.client.CtlException;
 
 /** Makes JLine use the quoting rules of {@link ShellWords} to decide whether a line is complete. */
 final class ShellParser extends DefaultParser {
+    /** Also makes JLine escape these characters in a name that it completes. */
+    @Override
+    public boolean isDelimiterChar(CharSequence buffer, int index) {
+        char c = buffer.charAt(index);
+        return c == '|' || c == '>' || super.isDelimiterChar(buffer, index);
+    }
+
     @Override
     public ParsedLine parse(String text, int cursor, ParseContext context) {
         if (context == ParseContext.ACCEPT_LINE) {

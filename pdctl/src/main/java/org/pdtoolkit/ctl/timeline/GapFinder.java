@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.text.Words;
@@ -24,12 +25,16 @@ final class GapFinder {
     private static final long CURRENT_MILLIS = 500;
 
     private static final String NO_LEADER = "there was no PD leader to record it";
+    private static final String SAME_LEADER =
+            "no election took place; the leader's clock jumped, or it was paused or not recording";
+    private static final String OTHER_CLOCK =
+            "the election was shorter than this gap; a clock jumped, or the members' clocks differ";
     private static final String NO_RECORD =
             "no member has a record; there was no PD leader or no store yet, or the history was"
                     + " off or is lost";
 
     private final List<? extends MemberRead<?>> reads;
-    private final List<Election> elections;
+    private final List<ElectionRecord> elections;
 
     /**
      * Creates a finder.
@@ -37,7 +42,7 @@ final class GapFinder {
      * @param reads each member's response, with the fields now, periods and gaps
      * @param elections oldest first; empty if unknown
      */
-    GapFinder(List<? extends MemberRead<?>> reads, List<Election> elections) {
+    GapFinder(List<? extends MemberRead<?>> reads, List<ElectionRecord> elections) {
         this.reads = reads;
         this.elections = elections;
     }
@@ -58,7 +63,7 @@ final class GapFinder {
         for (TimeRange part : range.minus(explained)) {
             Instant start = Instant.MIN;
             String leader = null;
-            for (Election election : elections) {
+            for (ElectionRecord election : elections) {
                 add(uncovered, part.within(new TimeRange(start, election.time())), leader);
                 start = election.time();
                 leader = election.leader();
@@ -81,7 +86,7 @@ final class GapFinder {
     }
 
     private boolean hasAllElections() {
-        return !elections.isEmpty() && elections.size() < Election.KEPT_MAX;
+        return !elections.isEmpty() && elections.size() < ElectionRecord.KEPT_MAX;
     }
 
     private static TimeRange period(Object json) {
@@ -145,7 +150,25 @@ final class GapFinder {
         boolean ended = periods(read).stream().anyMatch(p -> p.until().equals(period.since()));
         // Without a quorum, the members that cannot be read may have elected a later leader.
         boolean latest = !period.since().isBefore(elections.get(elections.size() - 1).time());
-        gaps.add(unknownLeader(period, latest, ended ? NO_LEADER : NO_RECORD));
+        gaps.add(unknownLeader(period, latest, ended ? afterLeader(period) : NO_RECORD));
+    }
+
+    /** Explains a gap that begins where a leader stopped recording. */
+    private String afterLeader(TimeRange gap) {
+        for (ElectionRecord election : elections) {
+            if (election.time().isAfter(gap.since())
+                    && election.time().isBefore(gap.until().plus(ELECTION_MAX))) {
+                // A winner that knew the previous leader has timed the outage with its own clock.
+                boolean timed = election.detectionMillis() > 0;
+                Duration outage = Duration.ofMillis(election.totalMillis()).plus(ELECTION_MAX);
+                return timed && gap.length().compareTo(outage) > 0 ? OTHER_CLOCK : NO_LEADER;
+            }
+        }
+        boolean resumed =
+                reads.stream()
+                        .flatMap(read -> periods(read).stream())
+                        .anyMatch(period -> period.since().equals(gap.until()));
+        return resumed ? SAME_LEADER : NO_LEADER;
     }
 
     private Gap unknownLeader(TimeRange period, boolean anyMember, String otherwise) {

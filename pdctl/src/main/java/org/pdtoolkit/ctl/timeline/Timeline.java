@@ -19,6 +19,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.model.MemberRead;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.text.TimeRange;
@@ -45,7 +46,7 @@ public final class Timeline {
     private final Instant now;
 
     /** The elections, oldest first; {@code null} until they are needed. */
-    private List<Election> elections;
+    private List<ElectionRecord> elections;
 
     private CtlException electionsFailure;
 
@@ -248,12 +249,12 @@ public final class Timeline {
         return Json.items(Json.parse(client.getLocal(what, API + path).body()));
     }
 
-    private List<Election> elections() {
+    private List<ElectionRecord> elections() {
         if (elections == null) {
             elections = new ArrayList<>();
             try {
                 replicated("get the elections", "members/elections")
-                        .forEach(json -> elections.add(0, Election.parse(json)));
+                        .forEach(json -> elections.add(0, ElectionRecord.parse(json)));
             } catch (CtlException e) {
                 Cancellation.check();
                 electionsFailure = e;
@@ -264,11 +265,11 @@ public final class Timeline {
 
     private void addElections(TimeRange period, List<TimelineEvent> events, List<Gap> gaps) {
         // An election precedes the events that its winner recorded in the same millisecond.
-        events.addAll(0, elections().stream().map(Election::event).toList());
+        events.addAll(0, elections().stream().map(ElectionEvents::of).toList());
         if (electionsFailure != null) {
             addUnreadable("elections", electionsFailure, period, gaps);
-        } else if (elections.size() >= Election.KEPT_MAX) {
-            String reason = "only the last " + Election.KEPT_MAX + " elections are kept";
+        } else if (elections.size() >= ElectionRecord.KEPT_MAX) {
+            String reason = "only the last " + ElectionRecord.KEPT_MAX + " elections are kept";
             gaps.add(new Gap(before(elections.get(0).time(), period), "", reason));
         }
     }

@@ -40,6 +40,8 @@ public final class TimelinePrinter {
     private final ZoneId zone;
     private String heading = "";
 
+    private boolean folds;
+
     public TimelinePrinter(Invocation call) {
         this.call = call;
         Format format = call.settings().format();
@@ -104,7 +106,12 @@ public final class TimelinePrinter {
             boolean flat = format == Format.CSV || format == Format.TSV;
             lines.forEach(event -> call.show(new EventView(event, !flat, call.names())));
         } else if (!lines.isEmpty()) {
-            call.show(new DaysView(lines, zone, heading, call.names()));
+            call.show(
+                    new DaysView(
+                            folds ? RoutineOperators.fold(lines, zone) : lines,
+                            zone,
+                            heading,
+                            call.names()));
             heading = DaysView.heading(lines.get(lines.size() - 1).time(), zone);
         }
         for (Gap gap : gaps) {
@@ -113,6 +120,11 @@ public final class TimelinePrinter {
                 call.note(gap.text(ZoneId.systemDefault()));
             }
         }
+    }
+
+    /** Makes a terminal show consecutive routine operators in one line. */
+    public void foldRoutineOperators() {
+        folds = true;
     }
 
     private TimelineEvent event(Gap gap) {

@@ -140,6 +140,70 @@ class ShellTest {
     }
 
     @Test
+    void aLineMayBeginWithPdctlAndTheFormatStaysSet() throws Exception {
+        pd.on("GET /pd/api/v1/cluster", 200, "{\"id\":1}\n");
+
+        type(pd.url(), "pdctl output yaml\npdctl cluster\noutput auto\ncluster\n" + CTRL_D);
+
+        assertEquals("id: 1\n{\"id\":1}\n", out());
+    }
+
+    @Test
+    void aResultGoesToAProgramOrAFile() throws Exception {
+        pd.on("GET /pd/api/v1/cluster", 200, "{\"id\":1}\n");
+        Files.writeString(home.resolve("a b"), "a longer text that is replaced\n");
+        Files.writeString(home.resolve("kept"), "kept\n");
+
+        type(
+                pd.url(),
+                """
+                cluster > ~/'a b'
+                cluster --jq '.id | . > 0'>> ~/a\\ b
+                clustre > ~/kept
+                cluster|tr 1 2 > %s/piped
+                cluster | true
+                cluster 2> ~/errors
+                """
+                                .formatted(home)
+                        + CTRL_D);
+
+        assertEquals("{\"id\":1}\ntrue\n", Files.readString(home.resolve("a b")));
+        assertEquals("kept\n", Files.readString(home.resolve("kept")));
+        assertEquals("{\"id\":2}\n", Files.readString(home.resolve("piped")));
+        assertFalse(Files.exists(home.resolve("errors")));
+        assertEquals("", out());
+        assertEquals(2, err.toString().split("pdctl:", -1).length - 1, err.toString());
+    }
+
+    @Test
+    void neitherACompletedNameNorAnAliasRedirects() throws Exception {
+        String name = "x>" + home.resolve("planted") + "|true";
+        aliases = Map.of("odd", "tso 1 > " + home.resolve("planted"));
+        pd.on("GET /pd/api/v1/members", 200, Bodies.members(name, 0, name));
+
+        type(pd.url(), "member leader transfer x\t\nodd\n" + CTRL_D);
+
+        assertTrue(err.toString().contains(name + " is already the leader"), err.toString());
+        assertFalse(Files.exists(home.resolve("planted")));
+    }
+
+    @Test
+    void connectChangesTheAddressOnlyIfItResponds() throws Exception {
+        try (PdServer other = PdServer.start()) {
+            pd.on("GET /pd/api/v1/cluster", 200, "1\n");
+            other.on("GET /pd/api/v1/ping", 200, "").on("GET /pd/api/v1/cluster", 200, "2\n");
+
+            type(
+                    pd.url(),
+                    "connect %s\ncluster\nconnect %s\ncluster\n"
+                                    .formatted(PdServer.unusedUrl(), other.url())
+                            + CTRL_D);
+        }
+
+        assertEquals("1\n2\n", out().replaceAll("\n+", "\n"));
+    }
+
+    @Test
     void pastedLinesAreOneCommandEach() throws Exception {
         String lines = "tso 262144\ntso '1\n2'\r\ntso 3 # it's 3\n\ntso 4";
 

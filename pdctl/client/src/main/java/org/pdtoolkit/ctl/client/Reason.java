@@ -36,6 +36,8 @@ public enum Reason {
     /** A value has the wrong type or syntax. */
     UNDECODABLE,
     WHOLE_NUMBER_EXPECTED,
+    /** The leader has given up waiting for the log or the regions of its successor. */
+    SUCCESSOR_NOT_READY,
     /** A new leader of pd-server has not started a stored scheduler yet. Detected by pdctl. */
     SCHEDULER_NOT_STARTED,
     /** Another member responds at a member's client URL. Detected by pdctl. */

@@ -72,6 +72,7 @@ final class ServerErrors {
             case UNHEALTHY_CLUSTER -> said.contains("etcdserver: unhealthy cluster");
             case TOO_FEW_STARTED_MEMBERS -> said.contains("etcdserver: re-configuration failed");
             case TOO_MANY_LEARNERS -> said.contains("too many learner members");
+            case SUCCESSOR_NOT_READY -> said.contains("try again when its /pd/api/v2/ready");
             case LEARNER_BEHIND -> said.contains("in sync with leader");
             case SENT_TO_LEARNER -> said.contains("rpc not supported for learner");
             case REVISION_COMPACTED -> said.contains("has been compacted");

@@ -6,6 +6,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Set;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
 
 /**
  * The identity of a member and of its data. Ids are unsigned decimals. An id or a name is empty if
@@ -69,6 +70,12 @@ public record MemberIdentity(
         public String label() {
             return peerUrls.isEmpty() ? "member " + memberId : String.join(",", peerUrls);
         }
+    }
+
+    /** Returns the PD cluster id of the member at the client's address. */
+    public static String clusterIdOf(PdClient client) {
+        Object identity = client.jsonIfServed("get the cluster id", PATH);
+        return identity == null ? Members.read(client).clusterId() : parse(identity).clusterId();
     }
 
     static MemberIdentity parse(Object tree) {

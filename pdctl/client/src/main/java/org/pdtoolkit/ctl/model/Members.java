@@ -2,6 +2,8 @@ package org.pdtoolkit.ctl.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -67,7 +69,17 @@ public record Members(String clusterId, List<Member> members, String leader, Str
                 Json.text(Json.field(tree, "etcd_leader"), "name"));
     }
 
-    static Member member(Object item) {
+    /** Returns the leader of each local TSO allocator in a response, by datacentre. */
+    public static Map<String, String> allocators(Object tree) {
+        Map<String, String> leaders = new TreeMap<>();
+        if (Json.field(tree, "tso_allocator_leaders") instanceof Map<?, ?> all) {
+            all.forEach((name, leader) -> leaders.put(name.toString(), Json.text(leader, "name")));
+        }
+        return leaders;
+    }
+
+    /** Parses one member, such as the response of {@code GET /pd/api/v1/leader}. */
+    public static Member member(Object item) {
         return new Member(
                 Json.text(item, "name"),
                 Json.text(item, "member_id"),

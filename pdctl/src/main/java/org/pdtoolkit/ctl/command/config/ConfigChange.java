@@ -8,6 +8,7 @@ import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.Arguments;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.DependentValues;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
@@ -28,6 +29,15 @@ final class ConfigChange {
     private static final List<String> SERVICES = List.of("audit", "rate-limit", "grpc-rate-limit");
     private static final List<String> LIMITS = List.of("qps", "concurrency");
 
+    private static final List<String> MODE_KEYS =
+            List.of(
+                    "label-key",
+                    "primary",
+                    "dr",
+                    "primary-replicas",
+                    "dr-replicas",
+                    "wait-store-timeout");
+
     private ConfigChange() {}
 
     static CommandNode set() {
@@ -36,7 +46,11 @@ final class ConfigChange {
                         "KEY",
                         "the setting, with or without its section",
                         CompletionSource.SETTINGS)
-                .optional("VALUE", "a number, true, false or a string", List.of())
+                .optional(
+                        "VALUE",
+                        "a number, true, false or a string",
+                        new DependentValues(
+                                List.of(), typed -> SettingValues.examples(typed.get(0))))
                 .dashedArguments()
                 .example(
                         "pdctl config set leader-schedule-limit 8",
@@ -165,11 +179,29 @@ final class ConfigChange {
                         "Sets the replication mode: majority or dr-auto-sync.",
                         ConfigChange::setMode)
                 .argument("MODE", "majority or dr-auto-sync", MODES)
-                .optional("KEY", "a setting of that mode", List.of())
-                .optional("VALUE", "the value of the setting", List.of())
+                .optional(
+                        "KEY",
+                        "a setting of that mode",
+                        new DependentValues(
+                                MODE_KEYS,
+                                typed -> typed.get(0).equals("majority") ? List.of() : MODE_KEYS))
+                .optional(
+                        "VALUE",
+                        "the value of the setting",
+                        new DependentValues(List.of(), typed -> modeValues(typed.get(1))))
                 .example(
                         "pdctl config set replication-mode dr-auto-sync",
                         "pdctl config set replication-mode dr-auto-sync label-key zone");
+    }
+
+    private static List<String> modeValues(String key) {
+        if (key.endsWith("-replicas")) {
+            return List.of("1", "2", "3");
+        }
+        if (key.endsWith("-timeout")) {
+            return List.of("30s", "1m");
+        }
+        return List.of(key.equals("label-key") ? "@labels" : "@label_values");
     }
 
     private static void setMode(Invocation call) {
@@ -214,15 +246,33 @@ final class ConfigChange {
                         "Configures auditing and rate limits.",
                         ConfigChange::setMiddleware)
                 .argument("SERVICE", "audit, rate-limit or grpc-rate-limit", SERVICES)
-                .argument("KEY", "the setting, or the name of the API to limit")
+                .argument(
+                        "KEY",
+                        "the setting, or the name of the API to limit",
+                        new DependentValues(List.of("@services"), ConfigChange::middlewareWords))
                 .argument(
                         "VALUE",
                         "the setting's value, or the limit type: qps or concurrency",
-                        LIMITS)
-                .optional("LIMIT", "the limit; 0 for unlimited", List.of())
+                        new DependentValues(LIMITS, ConfigChange::middlewareWords))
+                .optional(
+                        "LIMIT",
+                        "the limit; 0 for unlimited",
+                        new DependentValues(List.of("100", "1000"), ConfigChange::middlewareWords))
                 .example(
                         "pdctl config set service-middleware audit enable-audit true",
                         "pdctl config set service-middleware rate-limit GetRegions qps 100");
+    }
+
+    /** Returns the completion candidates for the word after {@code typed}. */
+    private static List<String> middlewareWords(List<String> typed) {
+        if (typed.size() == 1) {
+            String enable = "enable-" + typed.get(0);
+            return typed.get(0).equals("audit") ? List.of(enable) : List.of("@services", enable);
+        }
+        if (typed.get(1).startsWith("enable-")) {
+            return typed.size() == 2 ? List.of("true", "false") : List.of();
+        }
+        return typed.size() == 2 ? LIMITS : List.of("100", "1000");
     }
 
     private static void setMiddleware(Invocation call) {

@@ -42,6 +42,20 @@ final class SettingValues {
     }
 
     /** Returns the valid values of a setting, if they are few. PD stores any string in some. */
+    /** Returns the completion candidates for a setting: its choices, or else its default. */
+    static List<String> examples(String key) {
+        return named(name(key))
+                .map(
+                        setting ->
+                                switch (setting.kind()) {
+                                    case SWITCH -> List.of("true", "false");
+                                    case COUNT, RATIO -> List.of(setting.defaultValue().toString());
+                                    case DURATION -> List.of("30s", "10m", "1h");
+                                    case TEXT, WORDS -> setting.choices();
+                                })
+                .orElse(List.of());
+    }
+
     private static List<String> choices(String key) {
         return named(name(key)).map(setting -> setting.choices()).orElse(List.of());
     }

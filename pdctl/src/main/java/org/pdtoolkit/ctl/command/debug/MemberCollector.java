@@ -25,6 +25,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.ServerProgram;
 
@@ -140,6 +141,7 @@ final class MemberCollector {
         record("elections", get(API + "members/elections"));
         if (!pdServer) {
             record("internal errors", get(API + "admin/failures"));
+            record("Raft state", get(MemberRaft.PATH));
             record("peer connections", get(API + "admin/peers"));
         }
         record("audit log", get(API + "audit?serializable=true&limit=" + Integer.MAX_VALUE));

@@ -11,6 +11,8 @@ import org.pdtoolkit.ctl.model.StoreLiveness;
 
 /** {@code doctor}: checks a cluster for common problems and recommends fixes. */
 public final class DoctorCommand {
+    private static final String ALL = "--all";
+
     private DoctorCommand() {}
 
     public static CommandNode node() {
@@ -20,6 +22,7 @@ public final class DoctorCommand {
                         DoctorCommand::run)
                 .readsBundle()
                 .schema("doctor")
+                .flag(ALL, "on a terminal, also list the checks that passed")
                 .about(
                         "Checks the members (quorum, clocks, certificates, disks,"
                                 + " alarms), the stores, the regions, scheduling and"
@@ -52,6 +55,9 @@ public final class DoctorCommand {
                     "run doctor again when there is a leader");
         }
         report.attempt(FailureChecks.ERRORS, new FailureChecks(cluster, commands, report)::run);
+        if (call.settings().format() == null && !call.flag(ALL)) {
+            report.foldPassed();
+        }
         call.show(report);
         report.rethrowInternalError();
         long failed = report.count(CheckReport.Verdict.FAILED);

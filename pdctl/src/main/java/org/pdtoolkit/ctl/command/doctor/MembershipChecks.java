@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.doctor;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,6 +14,7 @@ import org.pdtoolkit.ctl.client.TransportFailure;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.HistoryGroup;
 import org.pdtoolkit.ctl.model.MemberAssessment;
+import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.Members;
@@ -21,6 +23,7 @@ import org.pdtoolkit.ctl.text.Words;
 
 /** Checks which members respond, whether they form a quorum, and their roles and versions. */
 final class MembershipChecks {
+    private static final int FAILURES_REPORTED = 2;
     private static final String HISTORIES = "histories";
     private static final String PORTS = "ports";
     private static final String QUORUM = "quorum";
@@ -258,8 +261,10 @@ final class MembershipChecks {
 
     private void priorities() {
         Members members = cluster.members();
+        Set<String> explained = waitingMembers();
         states.voters().stream()
                 .filter(member -> assessment(member).healthy())
+                .filter(member -> !explained.contains(member.name()))
                 .filter(
                         member ->
                                 members.priorityOf(member.name())
@@ -276,6 +281,33 @@ final class MembershipChecks {
                                         "PD transfers the leadership within a minute; to"
                                                 + " do it now, or to see why it fails",
                                         commands.pdctl("member leader transfer", member.name())));
+    }
+
+    /** Reports the preferred members that the leader does not hand over to, and returns them. */
+    private Set<String> waitingMembers() {
+        MemberRaft.Succession succession =
+                states.raftLeader()
+                        .map(leader -> MemberRaft.read(cluster.connection(), states, leader))
+                        .map(MemberRaft::succession)
+                        .orElse(null);
+        Set<String> waiting = new HashSet<>();
+        if (succession == null) {
+            return waiting;
+        }
+        for (MemberRaft.Candidate one : succession.candidates()) {
+            if (one.priority() > succession.priority() && one.failures() >= FAILURES_REPORTED) {
+                waiting.add(one.name());
+                report.warning(
+                        "priorities",
+                        "%s is preferred, but has failed as leader %d times in a row"
+                                .formatted(one.name(), one.failures()),
+                        "it waits longer after each failure; find the cause in its log, or lower"
+                                + " its priority",
+                        commands.pdctl("member history"),
+                        commands.pdctl("member leader_priority", one.name(), "0"));
+            }
+        }
+        return waiting;
     }
 
     private void versions() {

@@ -1,8 +1,10 @@
 package org.pdtoolkit.ctl.command.keyspace;
 
+import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.DependentValues;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.client.Json;
@@ -35,7 +37,15 @@ public final class ResourceCommand {
                                                 "Changes a controller setting.",
                                                 ResourceCommand::set)
                                         .argument("KEY", "the setting name, without its section")
-                                        .argument("VALUE", "a number or a string")
+                                        .argument(
+                                                "VALUE",
+                                                "a number or a string",
+                                                new DependentValues(
+                                                        List.of(),
+                                                        typed ->
+                                                                typed.get(0).startsWith("enable-")
+                                                                        ? List.of("true", "false")
+                                                                        : List.of("10s", "30s")))
                                         .dashedArguments()
                                         .example(words + "set ltb-max-wait-duration 10s"));
         return CommandNode.group("resource-manager", "Configures the resource manager.")

@@ -32,6 +32,7 @@ public final class EventsCommand {
     private static final String FOLLOW = "--follow";
     private static final String STORE = "--store";
     private static final String REGION = "--region";
+    private static final String ALL = "--all";
     private static final String KIND = "--kind";
     private static final String EXAMPLE = "pdctl events --since 03:00 --until 04:00 --store 4";
     private static final long PAUSE_MILLIS = 1_000;
@@ -51,13 +52,13 @@ public final class EventsCommand {
                 .option(REGION, "ID", "only events of these regions")
                 .option(KIND, "KIND", "only events of these kinds", EventFilter.KINDS);
         return TimelinePrinter.withLimit(TableOption.addTo(node))
+                .flag(ALL, "on a terminal, also list each routine operator")
                 .flag("-f", FOLLOW, "keep printing new events until Ctrl-C")
                 .about(
-                        "With --since or a filter, merges the histories of all members, also"
-                                + " without a quorum. KIND is leader, member, store, operator,"
-                                + " split, merge, quorum or change (audited); a 'gap' line names a"
-                                + " missing period. Without them, polls the cluster and exits"
-                                + " after the first change, unless --follow is given.",
+                        "With --since or a filter, merges all members' histories, also without a"
+                                + " quorum; otherwise waits for the next change. KIND is leader,"
+                                + " member, store, operator, split, merge, quorum or change"
+                                + " (audited); a 'gap' line names a missing period.",
                         TimeParser.HELP)
                 .example(EXAMPLE, "pdctl events --since 10m --kind store,quorum -f");
     }
@@ -101,6 +102,11 @@ public final class EventsCommand {
         Instant readAt = call.client().now();
         Timeline.Result result = Timeline.open(call.client().connection()).read(filter, limit);
         TimelinePrinter printer = new TimelinePrinter(call);
+        if (!call.flag(ALL)
+                && call.settings().format() == null
+                && Stream.of(REGION, KIND).allMatch(name -> call.option(name) == null)) {
+            printer.foldRoutineOperators();
+        }
         if (onlyNew) {
             printer.print(result.events(), result.gaps());
         } else {

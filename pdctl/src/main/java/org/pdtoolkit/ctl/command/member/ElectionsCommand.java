@@ -1,28 +1,19 @@
 package org.pdtoolkit.ctl.command.member;
 
-import java.util.ArrayList;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.ElectionRecord;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.text.Times;
 
 /** {@code member history}: lists the recent leader elections. */
 final class ElectionsCommand {
-    private static final String PATH = "/pd/api/v1/members/elections";
-
-    private static final List<String> FIELDS =
-            List.of(
-                    "time",
-                    "leader",
-                    "previous_leader",
-                    "cause",
-                    "leaderless_ms",
-                    "claim_ms",
-                    "prepare_ms");
-
     private ElectionsCommand() {}
 
     static CommandNode node() {
@@ -33,28 +24,56 @@ final class ElectionsCommand {
                 .readsBundle()
                 .schema("member history")
                 .about(
-                        "Each election shows three durations: time without a Raft"
-                                + " leader, time to claim the PD leadership, and time to prepare"
-                                + " for serving. The cause 'stopped' is a clean shutdown of the"
-                                + " previous leader, and 'gone' a crash or a lost connection. Any"
-                                + " member can report the history. pd-node keeps"
-                                + " the last 50 elections; pd-server keeps none.")
+                        "TOTAL is the time from the last contact with the previous leader until the"
+                                + " new one served. It has four parts: the time to detect the loss,"
+                                + " without a candidate, to claim the PD leadership, and to prepare"
+                                + " for serving. A terminal shows the total, and -o table"
+                                + " the parts.",
+                        "The cause 'stopped' is a clean shutdown of the previous leader, and 'gone'"
+                                + " a crash or a lost connection. The JSON has each pre-vote and"
+                                + " vote, which 'explain leader --term N' draws. Any member can"
+                                + " report the history. pd-node keeps the last 50 elections;"
+                                + " pd-server keeps none.")
                 .example("pdctl member history", "pdctl member history -o table");
     }
 
     private static void show(Invocation call) {
         call.show(
                 new TabularResponse(
-                        ApiCommands.getPdNodeOnly(call, "elections", PATH),
-                        ElectionsCommand::columns));
+                        ApiCommands.getPdNodeOnly(call, "elections", ElectionRecord.PATH),
+                        call.settings().format() == null
+                                ? ElectionsCommand::summary
+                                : ElectionsCommand::columns));
+    }
+
+    private static Stream<ElectionRecord> parse(Object elections) {
+        return Json.items(elections).stream().map(ElectionRecord::parse);
+    }
+
+    private static List<String> row(Object... cells) {
+        return Stream.of(cells).map(String::valueOf).toList();
+    }
+
+    /** Returns the columns that fit a terminal. */
+    private static Table summary(Object elections) {
+        return new Table(
+                List.of("TIME", "TERM", "LEADER", "PREVIOUS", "TOTAL (MS)", "CAUSE"),
+                parse(elections)
+                        .map(
+                                one ->
+                                        row(
+                                                Times.utc(
+                                                        one.time().truncatedTo(ChronoUnit.SECONDS)),
+                                                one.term(),
+                                                one.leader(),
+                                                one.previous(),
+                                                one.totalMillis(),
+                                                one.cause()))
+                        .toList());
     }
 
     /** Returns one row per election, newest first. */
     private static Table columns(Object elections) {
-        List<List<String>> rows = new ArrayList<>();
-        for (Object election : (List<?>) elections) {
-            rows.add(FIELDS.stream().map(field -> Json.text(election, field)).toList());
-        }
         return new Table(
                 List.of(
                         "TIME",
@@ -63,7 +82,24 @@ final class ElectionsCommand {
                         "CAUSE",
                         "LEADERLESS (MS)",
                         "CLAIM (MS)",
-                        "PREPARE (MS)"),
-                rows);
+                        "PREPARE (MS)",
+                        "DETECTION (MS)",
+                        "TOTAL (MS)",
+                        "TERM"),
+                parse(elections).map(ElectionsCommand::details).toList());
+    }
+
+    private static List<String> details(ElectionRecord election) {
+        return row(
+                election.time(),
+                election.leader(),
+                election.previous(),
+                election.cause(),
+                election.leaderlessMillis(),
+                election.claimMillis(),
+                election.prepareMillis(),
+                election.detectionMillis(),
+                election.totalMillis(),
+                election.term());
     }
 }

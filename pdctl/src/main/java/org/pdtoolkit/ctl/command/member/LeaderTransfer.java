@@ -1,7 +1,6 @@
 package org.pdtoolkit.ctl.command.member;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +13,7 @@ import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.units.GoDuration;
 
@@ -23,6 +23,7 @@ import org.pdtoolkit.units.GoDuration;
  */
 final class LeaderTransfer {
     private static final Duration DEFAULT_WAIT = Duration.ofSeconds(30);
+    static final String LISTS_MEMBERS = "'pdctl member' lists the members";
     private static final long POLL_MILLIS = 50;
 
     private LeaderTransfer() {}
@@ -34,6 +35,9 @@ final class LeaderTransfer {
                                 "Transfers the leadership and waits for the new leader.",
                                 LeaderTransfer::transfer)
                         .argument("NAME", "the member to become leader", CompletionSource.MEMBERS)
+                        .about(
+                                "pd-node first waits until the member has the leader's log and"
+                                        + " regions, while the leader keeps serving.")
                         .example("pdctl member leader transfer pd2"));
     }
 
@@ -43,6 +47,9 @@ final class LeaderTransfer {
                                 "resign",
                                 "Makes the leader step down and waits for a new one.",
                                 LeaderTransfer::resign)
+                        .about(
+                                "pd-node chooses the highest leader priority among the members"
+                                        + " that are ready; 'explain leader' names it.")
                         .example("pdctl member leader resign"));
     }
 
@@ -68,10 +75,12 @@ final class LeaderTransfer {
             MemberConditions.read(client).checkTransfer(requireMember(call, name));
         }
         long start = System.nanoTime();
-        client.post(
+        post(
+                call,
                 "transfer the leadership to " + name,
-                "/pd/api/v1/leader/transfer/" + ApiCommands.segment(name),
-                null);
+                "transfer/" + ApiCommands.segment(name),
+                name,
+                before);
         if (wait == 0) {
             call.success(Map.of());
             return;
@@ -85,7 +94,7 @@ final class LeaderTransfer {
         PdClient client = call.client();
         Members before = Members.read(client);
         long start = System.nanoTime();
-        client.post("make the leader resign", "/pd/api/v1/leader/resign", null);
+        post(call, "make the leader resign", "resign", "", before);
         if (before.members().size() == 1) {
             call.note(before.leader() + " is the only member, so it remains the leader");
             call.success(Map.of("leader", before.leader()));
@@ -102,6 +111,29 @@ final class LeaderTransfer {
         details.put("leader", leader);
         details.put("previous_leader", before.leader());
         report(call, before, leader, start, details);
+    }
+
+    /**
+     * Sends the request, which pd-node holds until the successor is ready. Repeats a request that
+     * it has given up, while {@code --wait} leaves time for that.
+     */
+    private static void post(
+            Invocation call, String what, String route, String target, Members members) {
+        long end = System.nanoTime() + waitNanos(call);
+        TransferProgress progress = new TransferProgress(call, members, target);
+        try (progress) {
+            while (true) {
+                try {
+                    call.client(DEFAULT_WAIT).post(what, "/pd/api/v1/leader/" + route, null);
+                    return;
+                } catch (CtlException e) {
+                    if (!e.is(Reason.SUCCESSOR_NOT_READY)
+                            || end - System.nanoTime() < DEFAULT_WAIT.toNanos() / 2) {
+                        throw e;
+                    }
+                }
+            }
+        }
     }
 
     private static void report(
@@ -211,17 +243,19 @@ final class LeaderTransfer {
     }
 
     static CtlException unknownMember(String name, Members members) {
-        List<String> names = new java.util.ArrayList<>(members.names());
-        Collections.sort(names);
-        String nearest = ClosestMatch.to(name, names);
+        String nearest = ClosestMatch.to(name, members.names().stream().sorted().toList());
+        return unknownMember(
+                name, members, nearest.isEmpty() ? LISTS_MEMBERS : "did you mean " + nearest + "?");
+    }
+
+    static CtlException unknownMember(String name, Members members, String hint) {
+        List<String> names = members.names().stream().sorted().toList();
         return new CtlException(
                 ExitCode.NOT_FOUND,
                 "there is no member named '"
                         + name
                         + "'; the members are "
                         + String.join(", ", names),
-                nearest.isEmpty()
-                        ? "'pdctl member' lists the members"
-                        : "did you mean " + nearest + "?");
+                hint);
     }
 }

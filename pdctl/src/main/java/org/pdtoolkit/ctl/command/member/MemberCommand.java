@@ -1,13 +1,18 @@
 package org.pdtoolkit.ctl.command.member;
 
 import java.math.BigDecimal;
+import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Response;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.render.Table;
 
 /** {@code member}: lists and changes the members, and manages the leadership. */
 public final class MemberCommand {
@@ -27,6 +32,7 @@ public final class MemberCommand {
                 .with(MemberRemoval.node())
                 .with(priority())
                 .with(MemberList.node())
+                .with(MemberStatus.node())
                 .with(MemberOkToStop.node())
                 .with(MemberAddition.node())
                 .with(MemberPromotion.node())
@@ -56,11 +62,31 @@ public final class MemberCommand {
     }
 
     private static void show(Invocation call) {
-        call.show(MemberView.read(call.client()));
+        MemberView view = MemberView.read(call.client());
+        call.show(view);
+        if (call.isForPeople() && call.settings().format() == null) {
+            view.releases(call.settings().connection()).forEach(call::note);
+        }
     }
 
     private static void leader(Invocation call) {
-        ApiCommands.show(call, "get the leader", "/pd/api/v1/leader");
+        Response response = call.client().get("get the leader", "/pd/api/v1/leader");
+        if (call.isForPeople() && call.settings().format() == null) {
+            call.show(new TabularResponse(response.body(), MemberCommand::leaderTable));
+        } else {
+            ApiCommands.show(call, response);
+        }
+    }
+
+    private static Table leaderTable(Object tree) {
+        Members.Member leader = Members.member(tree);
+        return new Table(
+                List.of("NAME", "ID (HEX)", "CLIENT URLS"),
+                List.of(
+                        List.of(
+                                leader.name(),
+                                MemberView.hex(leader.id()),
+                                MemberView.urls(leader.clientUrls()))));
     }
 
     private static void setPriority(Invocation call) {

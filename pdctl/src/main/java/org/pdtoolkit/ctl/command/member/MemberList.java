@@ -55,6 +55,7 @@ record MemberList(PdClient client, MemberView view) implements TableView {
             record.put(
                     "start_timestamp",
                     unhealthy ? null : Cancellation.orElse(() -> startTimestamp(member), null));
+            record.put("leader_priority", member.leaderPriority());
             records.add(record);
         }
         return records;

@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.command.member;
 
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -62,7 +63,13 @@ final class MemberRemoval {
     private static void byName(Invocation call) {
         String name = call.argument(0);
         if (needsLookup(call)) {
-            review(call, LeaderTransfer.requireMember(call, name), name);
+            review(
+                    call,
+                    members(call).members().stream()
+                            .filter(member -> !name.isEmpty() && member.name().equals(name))
+                            .findFirst()
+                            .orElseThrow(() -> unknownName(call, name)),
+                    name);
         }
         try {
             call.client()
@@ -70,7 +77,7 @@ final class MemberRemoval {
                             "delete member " + name,
                             "/pd/api/v1/members/name/" + ApiCommands.segment(name));
         } catch (CtlException e) {
-            throw e.exit() == ExitCode.NOT_FOUND ? LeaderTransfer.unknownMember(call, name) : e;
+            throw e.exit() == ExitCode.NOT_FOUND ? unknownName(call, name) : e;
         }
         call.success(Map.of("name", name));
     }
@@ -98,6 +105,23 @@ final class MemberRemoval {
 
     private static Members members(Invocation call) {
         return Members.read(call.client());
+    }
+
+    /** Suggests no similar name, because that would be the name of a working member. */
+    private static CtlException unknownName(Invocation call, String name) {
+        Members members = members(call);
+        String unstarted =
+                members.members().stream()
+                        .filter(member -> member.name().isEmpty())
+                        .map(member -> "'pdctl member delete id " + member.id() + "'")
+                        .collect(Collectors.joining(" or "));
+        return LeaderTransfer.unknownMember(
+                name,
+                members,
+                unstarted.isEmpty()
+                        ? LeaderTransfer.LISTS_MEMBERS
+                        : "a member has no name until it starts; remove such a member with "
+                                + unstarted);
     }
 
     private static CtlException unknownId(String typed) {

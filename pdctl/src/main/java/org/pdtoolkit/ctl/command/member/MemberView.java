@@ -1,12 +1,23 @@
 package org.pdtoolkit.ctl.command.member;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberAssessment;
+import org.pdtoolkit.ctl.model.MemberRaft;
+import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
@@ -61,6 +72,39 @@ record MemberView(String body, Supplier<MemberConditions> conditions) implements
                         header.subList(0, last),
                         rows.stream().map(row -> row.subList(0, last)).toList())
                 : new Table(header, rows);
+    }
+
+    /** Returns a sentence for each release of the toolkit that the members run. */
+    List<String> releases(Connection connection) {
+        Connection quick = connection.withTimeout(Duration.ofSeconds(1));
+        List<Members.Member> members = Members.parse(body).members();
+        List<String> releases = ParallelReads.map(members, member -> release(quick, member));
+        Map<String, Set<String>> names = new TreeMap<>();
+        for (int i = 0; i < members.size(); i++) {
+            if (!releases.get(i).isEmpty()) {
+                names.computeIfAbsent(releases.get(i), release -> new TreeSet<>())
+                        .add(members.get(i).name());
+            }
+        }
+        return names.entrySet().stream()
+                .map(
+                        one ->
+                                "pd-toolkit "
+                                        + one.getKey()
+                                        + " runs on "
+                                        + String.join(", ", one.getValue()))
+                .toList();
+    }
+
+    private static String release(Connection connection, Members.Member member) {
+        List<Endpoint> endpoints = MemberReport.endpoints(member.clientUrls());
+        return endpoints.isEmpty()
+                ? ""
+                : Cancellation.orElse(
+                        () ->
+                                MemberRaft.read(new PdClient(connection.withEndpoints(endpoints)))
+                                        .release(),
+                        "");
     }
 
     private static String role(Members list, Members.Member member, MemberConditions known) {

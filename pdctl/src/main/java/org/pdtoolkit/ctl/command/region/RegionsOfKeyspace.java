@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.region;
 import java.util.HexFormat;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.DependentValues;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -26,7 +27,13 @@ final class RegionsOfKeyspace {
                         .argument("ID", "the keyspace id")
                         .varargs(
                                 "[table-id TABLE] [LIMIT]",
-                                "optional table filter and maximum region count")
+                                "optional table filter and maximum region count",
+                                new DependentValues(
+                                        List.of("table-id"),
+                                        typed ->
+                                                typed.size() == 1
+                                                        ? List.of("table-id")
+                                                        : List.of()))
                         .example("pdctl region keyspace id 1 100", EXAMPLE);
         return CommandNode.group("keyspace", "Lists the regions of a keyspace.").with(id);
     }

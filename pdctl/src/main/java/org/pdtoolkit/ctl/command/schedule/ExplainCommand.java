@@ -23,7 +23,7 @@ public final class ExplainCommand {
 
     public static CommandNode node() {
         return CommandNode.group(
-                        "explain", "Explains why a region or store is or is not scheduled.")
+                        "explain", "Explains who leads, and how a region or store is scheduled.")
                 .with(
                         CommandNode.command(
                                         "region",
@@ -46,7 +46,7 @@ public final class ExplainCommand {
                                                 + " to drain and why it does not move.")
                                 .argument("ID", "the store id", CompletionSource.STORES)
                                 .example("pdctl explain store 1"))
-                .about("Requires pd-node; pd-server does not support it.");
+                .about("Regions and stores need pd-node; pd-server does not explain them.");
     }
 
     private static void explain(Invocation call, String what) {

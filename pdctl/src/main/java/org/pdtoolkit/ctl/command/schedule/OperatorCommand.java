@@ -176,6 +176,10 @@ public final class OperatorCommand {
 
     private static void add(Invocation call, Map<String, Object> body) {
         WriteResults.post(call, "add the operator", OPERATORS, body);
+        Object region = body.getOrDefault("region_id", body.get("source_region_id"));
+        if (call.isForPeople() && region != null) {
+            call.note("follow it with 'pdctl operator check " + region + "'");
+        }
     }
 
     private static Json.Num id(String text, String field) {

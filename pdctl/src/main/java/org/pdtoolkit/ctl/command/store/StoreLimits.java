@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.DependentValues;
 import org.pdtoolkit.ctl.cli.HotspotTables;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Values;
@@ -37,13 +38,30 @@ final class StoreLimits {
                         StoreLimits::run)
                 .collected()
                 .varargs(
-                        "[ID|all] [KEY VALUE...] [RATE] [TYPE]", "without a rate, shows the limits")
+                        "[ID|all] [KEY VALUE...] [RATE] [TYPE]",
+                        "without a rate, shows the limits",
+                        new DependentValues(List.of(ALL, "@stores"), StoreLimits::next))
                 .flag("--force", "allow a rate above " + RATE_FOR_ALL_MAX + " for all")
                 .about(
                         "TYPE is add-peer or remove-peer; by default both are set. KEY"
                                 + " VALUE pairs after 'all' select the stores that have any of"
                                 + " these labels.")
                 .example("pdctl store limit", "pdctl store limit 1 30", "pdctl store limit all 20");
+    }
+
+    /** Returns the completion candidates for the word after {@code typed}. */
+    private static List<String> next(List<String> typed) {
+        if (typed.isEmpty()) {
+            return List.of(ALL, "@stores");
+        }
+        if (typed.size() % 2 == 1) {
+            boolean ended = typed.get(typed.size() - 1).endsWith("-peer");
+            return ended ? List.of() : List.of("15", "30", "60");
+        }
+        if (typed.get(typed.size() - 1).matches("[\\d.]+")) {
+            return List.of("add-peer", "remove-peer");
+        }
+        return typed.get(0).equals(ALL) ? List.of("@label_values") : List.of();
     }
 
     static void run(Invocation call) {

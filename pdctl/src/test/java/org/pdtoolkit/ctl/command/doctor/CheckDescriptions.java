@@ -45,7 +45,11 @@ public final class CheckDescriptions {
                 "Warns of a learner, of a member that never started, and of one that is"
                         + " more than %d entries behind.",
                 MemberAssessment.LAG_ENTRIES_MAX);
-        add("priorities", "Warns if a healthy voter has a higher leader priority than the leader.");
+        add(
+                "priorities",
+                "Warns if a healthy voter has a higher leader priority than the leader, and"
+                        + " names a preferred member that has"
+                        + " failed as leader twice or more in a row.");
         add("versions", "Warns if the members report different versions.");
     }
 

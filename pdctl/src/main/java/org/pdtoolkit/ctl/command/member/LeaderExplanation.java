@@ -1,0 +1,239 @@
+package org.pdtoolkit.ctl.command.member;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Ids;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Poller;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.ElectionRecord;
+import org.pdtoolkit.ctl.model.MemberRaft;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.Screen;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.TableView;
+import org.pdtoolkit.ctl.render.WordWrap;
+
+/**
+ * {@code explain leader}: who leads, why, and what will change.
+ *
+ * @param allocators the leader of each timestamp allocator; empty for one without a leader
+ * @param election the election that is explained, or {@code null}
+ * @param waiting what each member waits for; empty if there is a PD leader
+ * @param settling whether the result is likely to change in a moment
+ */
+public record LeaderExplanation(
+        String raftLeader,
+        String pdLeader,
+        long term,
+        Map<String, String> allocators,
+        ElectionRecord election,
+        List<String> why,
+        List<String> next,
+        Map<String, String> waiting,
+        boolean settling)
+        implements TableView {
+    private static final String TERM = "--term";
+    private static final Duration ELECTION_WAIT = Duration.ofSeconds(5);
+    private static final long POLL_MILLIS = 250;
+
+    public static CommandNode node() {
+        return CommandNode.command(
+                        "leader",
+                        "Shows who leads, why that member, and what will change.",
+                        LeaderExplanation::run)
+                .collectedWithoutLeader()
+                .schema("explain leader")
+                .option(TERM, "N", "explain the election of an earlier Raft term", List.of("2"))
+                .about(
+                        "Names the leaders of Raft, of PD and of each timestamp allocator, and"
+                                + " draws their election with each pre-vote and vote. Without a"
+                                + " leader, says what each member is waiting for. pd-server records"
+                                + " no elections.")
+                .example("pdctl explain leader", "pdctl explain leader --term 4");
+    }
+
+    private static void run(Invocation call) {
+        String wanted =
+                call.option(TERM) == null
+                        ? null
+                        : Ids.decimal(call.option(TERM), "term", "pdctl explain leader --term 4");
+        Connection connection = call.settings().connection();
+        // With a majority, an election takes only a moment, and its result is what the user wants.
+        LeaderExplanation result =
+                Poller.until(
+                        call.failFastClient(),
+                        connection.isOffline() ? Duration.ZERO : ELECTION_WAIT,
+                        POLL_MILLIS,
+                        () -> read(connection, wanted),
+                        found -> !found.settling());
+        call.show(result);
+        if (result.pdLeader().isEmpty() && !result.settling()) {
+            call.note("start the missing members; if they are lost, run 'pdctl recover'");
+        }
+    }
+
+    private static LeaderExplanation read(Connection connection, String wanted) {
+        MemberStates states = MemberStates.read(connection);
+        List<MemberRaft> members = MemberRaft.readAll(connection, states);
+        MemberRaft leader =
+                members.stream()
+                        .filter(member -> member.role().equals("leader"))
+                        .max(Comparator.comparing(MemberRaft::term))
+                        .orElse(null);
+        PdClient client = new PdClient(connection.withEndpoints(states.endpoints()));
+        boolean serves = leader != null && (!leader.isDetailed() || leader.succession() != null);
+        Object list =
+                serves
+                        ? Cancellation.orElse(
+                                () -> client.json("get the members", Members.PATH), null)
+                        : null;
+        String pdLeader = Members.of(list).leader();
+        Map<String, String> allocators = new LinkedHashMap<>(Map.of("global", pdLeader));
+        allocators.putAll(Members.allocators(list));
+        ElectionRecord election = election(client, wanted, pdLeader.isEmpty() ? 0 : leader.term());
+        Map<String, String> waiting = new LinkedHashMap<>();
+        List<String> next = List.of();
+        if (pdLeader.isEmpty()) {
+            int voters = states.voters().size();
+            members.forEach(one -> waiting.put(one.name(), LeaderReasons.waiting(one, voters)));
+        } else if (leader.succession() != null) {
+            next = LeaderReasons.next(pdLeader, leader.succession());
+        } else {
+            next = List.of(LeaderForecast.read(client));
+        }
+        // A new leader writes its record after it has begun to serve.
+        boolean unrecorded = election == null && serves && leader.isDetailed();
+        return new LeaderExplanation(
+                leader == null ? "" : leader.name(),
+                pdLeader,
+                members.stream()
+                        .map(MemberRaft::term)
+                        .filter(Objects::nonNull)
+                        .reduce(0L, Math::max),
+                allocators,
+                election,
+                why(election, pdLeader, allocators),
+                next,
+                waiting,
+                pdLeader.isEmpty() ? states.majorityReachable() : unrecorded);
+    }
+
+    private static List<String> why(
+            ElectionRecord election, String pdLeader, Map<String, String> allocators) {
+        List<String> why = new ArrayList<>();
+        if (election != null) {
+            why.addAll(LeaderReasons.why(election));
+        } else if (!pdLeader.isEmpty()) {
+            why.add("There is no record of this election; the log of " + pdLeader + " has it.");
+        }
+        if (allocators.size() > 1) {
+            why.add(
+                    "The PD leader allocates the global timestamps. The members of each datacentre"
+                            + " elect its allocator; 'pdctl tso allocators' shows them.");
+        }
+        return why;
+    }
+
+    /** Returns the election of the wanted term, or else that of the current one, or null. */
+    private static ElectionRecord election(PdClient client, String wanted, long current) {
+        List<?> records =
+                Cancellation.orElse(
+                        () -> Json.items(client.json("get the elections", ElectionRecord.PATH)),
+                        List.of());
+        String term = wanted == null ? Long.toString(current) : wanted;
+        Optional<ElectionRecord> found =
+                records.stream()
+                        .map(ElectionRecord::parse)
+                        .filter(election -> Long.toString(election.term()).equals(term))
+                        .findFirst();
+        if (found.isEmpty() && wanted != null) {
+            throw new CtlException(
+                    ExitCode.NOT_FOUND,
+                    "there is no record of an election in term " + wanted,
+                    "'pdctl member history' lists the recorded elections");
+        }
+        return found.orElse(null);
+    }
+
+    @Override
+    public Object tree() {
+        Map<String, Object> tree = new LinkedHashMap<>();
+        tree.put("raft_leader", raftLeader);
+        tree.put("pd_leader", pdLeader);
+        tree.put("term", term);
+        tree.put("allocators", allocators);
+        tree.put("why", why);
+        tree.put("next", next);
+        tree.put("waiting", waiting);
+        tree.put("election", election == null ? null : election.json());
+        return tree;
+    }
+
+    @Override
+    public Table table() {
+        List<List<String>> rows = new ArrayList<>(leaders());
+        why.forEach(line -> rows.add(List.of("Why", line)));
+        next.forEach(line -> rows.add(List.of("Next", line)));
+        waiting.forEach((member, text) -> rows.add(List.of(member, text)));
+        return new Table(List.of(), rows);
+    }
+
+    private List<List<String>> leaders() {
+        String timestamps =
+                allocators.entrySet().stream()
+                        .map(one -> orNone(one.getValue()) + " (" + one.getKey() + ")")
+                        .collect(Collectors.joining(", "));
+        return List.of(
+                List.of("Raft leader", orNone(raftLeader) + ", in term " + term),
+                List.of("PD leader", orNone(pdLeader)),
+                List.of("Timestamps", timestamps));
+    }
+
+    private static String orNone(String member) {
+        return member.isEmpty() ? "none" : member;
+    }
+
+    @Override
+    public String render(Screen screen, Colors paint) {
+        StringBuilder text =
+                new StringBuilder(new Table(List.of(), leaders()).wrapped(screen.width(), paint));
+        String winner = election == null ? pdLeader : election.leader();
+        section(text, "Why " + winner, why, screen, paint);
+        if (election != null) {
+            text.append('\n').append(ElectionDiagram.draw(election, screen.width(), paint));
+        }
+        section(text, "Next", next, screen, paint);
+        List<String> members = new ArrayList<>();
+        waiting.forEach((member, state) -> members.add(member + " " + state + "."));
+        section(text, "Waiting", members, screen, paint);
+        return text.toString();
+    }
+
+    private static void section(
+            StringBuilder text, String title, List<String> lines, Screen screen, Colors paint) {
+        if (!lines.isEmpty()) {
+            text.append('\n').append(paint.as(Colors.Style.HEADING, paint.sanitize(title)));
+            text.append('\n');
+            lines.forEach(
+                    line ->
+                            text.append(WordWrap.of(paint.sanitize(line), screen.width()))
+                                    .append('\n'));
+        }
+    }
+}
