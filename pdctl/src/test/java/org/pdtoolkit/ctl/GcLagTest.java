@@ -80,6 +80,7 @@ class GcLagTest {
 
     @ParameterizedTest
     @CsvSource({
+        "-3,  -3,  -3,  900,  failed, ahead of the timestamps",
         "2,   2,   2,   900,  ok, the GC safe point is 2h old",
         "2,   2,   216, -900, ok, the GC safe point is 2h old",
         "216, 216, 216, 900,  warning, the service ticdc holds GC back by 9d",

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.wire.ApiException;
@@ -25,6 +25,8 @@ public final class ServiceSafePoints {
     private static final Bytes BACKUP = Bytes.utf8("native_br");
 
     private static final Bytes SESSION = Bytes.utf8("tidb_min_start_ts_");
+
+    private static final String OF_KEYSPACE = "@keyspace-";
 
     private final SafePoints safePoints;
 
@@ -80,25 +82,31 @@ public final class ServiceSafePoints {
         if (service.equals(GcRules.GC_WORKER)) {
             return advance(own, ts, ttlSeconds);
         }
+        // Unified GC needs a copy of a keyspace's service, which must not replace one of its own.
+        Bytes copy =
+                own.equals(scope) ? service : service.concat(Bytes.utf8(OF_KEYSPACE + keyspaceId));
         if (service.equals(BACKUP) && scope.shared()) {
             CompletableFuture<?> global =
                     ttlSeconds > 0
-                            ? safePoints.setGlobalBarrier(service, ts, ttlSeconds)
-                            : safePoints.deleteGlobalBarrier(service);
+                            ? safePoints.setGlobalBarrier(copy, ts, ttlSeconds)
+                            : safePoints.deleteGlobalBarrier(copy);
             // A release of PD has stored this service like any other.
             return ignoringTooLate(
                             global.thenCompose(done -> safePoints.deleteBarrier(own, service)))
                     .thenCompose(done -> safePoints.newestTxnSafePoint())
                     .thenApply(newest -> new MinSafePoint(GcRules.GC_WORKER, newest.ts()));
         }
-        Function<GcScope, CompletableFuture<?>> write =
-                in ->
+        BiFunction<GcScope, Bytes, CompletableFuture<?>> write =
+                (in, id) ->
                         ttlSeconds > 0
-                                ? safePoints.setBarrier(in, keyspaceId, service, ts, ttlSeconds)
-                                : safePoints.deleteBarrier(in, service);
-        CompletableFuture<?> written = write.apply(scope);
+                                ? safePoints.setBarrier(in, keyspaceId, id, ts, ttlSeconds)
+                                : safePoints.deleteBarrier(in, id);
+        // An empty name is invalid, and the name of its copy would hide that.
+        CompletableFuture<?> written = write.apply(scope, service.isEmpty() ? service : copy);
         return ignoringTooLate(
-                        own.equals(scope) ? written : written.thenCompose(done -> write.apply(own)))
+                        own.equals(scope)
+                                ? written
+                                : written.thenCompose(done -> write.apply(own, service)))
                 .thenCompose(done -> safePoints.oldestProtectable(keyspaceId))
                 .thenApply(oldest -> new MinSafePoint(GcRules.GC_WORKER, oldest));
     }

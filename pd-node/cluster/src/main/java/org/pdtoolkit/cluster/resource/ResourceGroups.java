@@ -321,6 +321,21 @@ public final class ResourceGroups implements LeaderService {
         return changes.submit(() -> write(now, deletes).thenRun(() -> now.groups().remove(id)));
     }
 
+    /**
+     * Like {@link #delete}, but succeeds if the group is already gone, as PD's releases do. TiDB
+     * repeats the call after any error.
+     */
+    public CompletableFuture<Void> deleteIfPresent(GroupId id) {
+        try {
+            return delete(id);
+        } catch (ApiException refused) {
+            if (refused.row() != DataErrors.RESOURCE_GROUP_NOT_FOUND) {
+                throw refused;
+            }
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+
     /** Returns the service limit of a keyspace, which is unlimited unless one was set. */
     ServiceLimit serviceLimit(long keyspace) {
         return held().limits().getOrDefault(keyspace, NO_LIMIT);

@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -373,11 +375,47 @@ class SafePointsTest {
         assertEquals(30, services.update(0, cdc, 20, 60).join().ts());
         assertTrue(safePoints.setGlobalBarrier(cdc, 20, 60).isCompletedExceptionally());
         services.update(0, cdc, 40, 60).join();
+        // The old call has not moved the barrier of the new one.
+        assertEquals(30, safePoints.deleteBarrier(0, cdc).join().orElseThrow().ts());
         assertEquals(40, safePoints.raiseGcSafePoint(SHARED, 50).join().reached());
         // The same id in another scope is another service.
         services.update(SHARED, cdc, 0, 0).join();
         assertEquals(40, services.update(0, GcRules.GC_WORKER, 50, Barrier.NEVER).join().ts());
         services.update(0, cdc, 0, 0).join();
         assertEquals(50, safePoints.raiseGcSafePoint(0, 50).join().reached());
+    }
+
+    /** Draws few names, so that the old call and the calls of each keyspace often share one. */
+    @Test
+    void noCallMovesTheSafePointOfAnotherKeyspacesService() {
+        record Service(long keyspace, String name) {}
+        for (long seed = 1; seed <= 200; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            Records unified =
+                    Records.of(
+                            Map.of(
+                                    "keyspaces/meta/00000000", keyspace(0, "DEFAULT", ""),
+                                    "keyspaces/meta/00000001", keyspace(1, "other", "")));
+            SafePoints points =
+                    new SafePoints(
+                            new MemoryKv(), new KeyspaceDirectory(() -> unified), () -> 1_000);
+            ServiceSafePoints services = new ServiceSafePoints(points);
+            Map<Service, Long> granted = new HashMap<>();
+            for (int call = 0; call < 8; call++) {
+                Service service =
+                        new Service(
+                                List.of(SHARED, 0L, 1L).get(random.nextInt(3)),
+                                random.nextBoolean() ? "backup" : "native_br");
+                long ts = random.nextLong(1, 1_000);
+                long ttl = random.nextInt(4) == 0 ? 0 : 60;
+                services.update(service.keyspace(), Bytes.utf8(service.name()), ts, ttl).join();
+                granted.compute(service, (any, before) -> ttl == 0 ? null : Long.valueOf(ts));
+            }
+
+            assertEquals(
+                    granted.values().stream().reduce(1_000L, Math::min),
+                    points.raiseGcSafePoint(SHARED, 1_000).join().reached(),
+                    "seed " + seed);
+        }
     }
 }

@@ -14,6 +14,14 @@ public final class Query {
         return !values(call, name).isEmpty();
     }
 
+    /**
+     * Returns whether a switch is present and not turned off. PD looks only for its presence, so
+     * there {@code force=false} forces.
+     */
+    public static boolean isOn(HttpCall call, String name) {
+        return has(call, name) && !first(call, name).matches("(?i)false|f|0|no|off");
+    }
+
     /** Returns the first value of a parameter, or an empty string if it is absent. */
     public static String first(HttpCall call, String name) {
         List<String> values = values(call, name);

@@ -73,7 +73,7 @@ class GoldenTest {
         cluster = ScriptedCluster.open("pd2", "pd1", "pd3");
         replay("member-delete", 10);
         assertEquals(
-                List.of("no priority 12345", "priority pd3 3", "no priority " + id("pd3")),
+                List.of("priority pd3 3", "no priority " + id("pd3")),
                 cluster.placement("pd1").calls);
     }
 

@@ -1,14 +1,8 @@
 package org.pdtoolkit.tests.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,13 +23,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.wire.metapb.Peer;
-import org.pdtoolkit.wire.metapb.Region;
-import org.pdtoolkit.wire.metapb.Store;
-import org.pdtoolkit.wire.pdpb.BootstrapRequest;
-import org.pdtoolkit.wire.pdpb.BootstrapResponse;
-import org.pdtoolkit.wire.pdpb.PDGrpc;
-import org.pdtoolkit.wire.pdpb.RequestHeader;
 
 /** Changes the leader of real members under HTTP requests, and reads what pdctl says about it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -44,8 +31,7 @@ class PlannedLeaderChangeTest {
     private static final List<String> NAMES = List.of("pd1", "pd2", "pd3");
     private static final String V1 = "/pd/api/v1";
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private PlainClient client;
     private LocalCluster cluster;
     private Path home;
 
@@ -58,25 +44,8 @@ class PlannedLeaderChangeTest {
                         directory,
                         List.of("--leader-priority-check-interval=1h", "--election-interval=3s"));
         cluster.start();
-        String leader = cluster.clientUrl(cluster.awaitLeader(Await.LIMIT));
-        BootstrapRequest request =
-                BootstrapRequest.newBuilder()
-                        .setHeader(
-                                RequestHeader.newBuilder()
-                                        .setClusterId(cluster.endpoints().clusterId()))
-                        .setStore(
-                                Store.newBuilder()
-                                        .setId(1)
-                                        .setAddress("mock://1")
-                                        .setVersion("8.5.0"))
-                        .setRegion(
-                                Region.newBuilder()
-                                        .setId(2)
-                                        .addPeers(Peer.newBuilder().setId(3).setStoreId(1)))
-                        .build();
-        BootstrapResponse response =
-                PDGrpc.newBlockingStub(cluster.endpoints().channel(leader)).bootstrap(request);
-        assertFalse(response.getHeader().hasError(), response.toString());
+        client = new PlainClient(cluster);
+        client.bootstrap();
         awaitReady();
     }
 
@@ -85,29 +54,11 @@ class PlannedLeaderChangeTest {
         cluster.close();
     }
 
-    /** Returns the status and the body, separated by a space. */
-    private String send(String member, String method, String path, String body) {
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(cluster.clientUrl(member) + path))
-                        .timeout(Await.LIMIT)
-                        .method(method, HttpRequest.BodyPublishers.ofString(body))
-                        .build();
-        try {
-            HttpResponse<String> response =
-                    http.send(request, HttpResponse.BodyHandlers.ofString());
-            return response.statusCode() + " " + response.body();
-        } catch (IOException e) {
-            return "0 " + e;
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     private void awaitReady() {
         for (String name : NAMES) {
             Await.until(
                     name + " with the regions",
-                    () -> send(name, "GET", "/pd/api/v2/ready", "").startsWith("200"));
+                    () -> client.send(name, "GET", "/pd/api/v2/ready", "").startsWith("200"));
         }
     }
 
@@ -122,17 +73,17 @@ class PlannedLeaderChangeTest {
 
     private void request(String member, List<String> failures) {
         List<String> responses = new ArrayList<>();
-        responses.add(send(member, "GET", V1 + "/store/1", ""));
-        responses.add(send(member, "GET", "/pd/api/v2/keyspaces", ""));
+        responses.add(client.send(member, "GET", V1 + "/store/1", ""));
+        responses.add(client.send(member, "GET", "/pd/api/v2/keyspaces", ""));
         String group = V1 + "/config/rule_group/" + member;
         responses.add(
-                send(
+                client.send(
                         member,
                         "POST",
                         V1 + "/config/rule_group",
                         "{\"id\":\"" + member + "\",\"index\":1}"));
-        responses.add(send(member, "GET", group, ""));
-        responses.add(send(member, "DELETE", group, ""));
+        responses.add(client.send(member, "GET", group, ""));
+        responses.add(client.send(member, "DELETE", group, ""));
         responses.stream().filter(one -> !one.startsWith("200 ")).forEach(failures::add);
     }
 

@@ -116,7 +116,7 @@ public final class ResourceManagerService extends ResourceManagerGrpc.ResourceMa
         answer(
                 client,
                 () ->
-                        groups.delete(id)
+                        groups.deleteIfPresent(id)
                                 .thenApply(
                                         done ->
                                                 DeleteResourceGroupResponse.newBuilder()

@@ -201,18 +201,25 @@ public final class MemberEndpoints implements HttpEndpoints {
     }
 
     /**
-     * Removes a member. Its leader priority is deleted first, as in PD, because a leader that has
-     * removed itself can no longer write.
+     * Removes a member, and then its leader priority, which a refused removal must keep. A leader
+     * that has removed itself can no longer write; its priority stays, for an id that never
+     * returns.
      */
     private CompletionStage<HttpReply> remove(long id, String shown) {
-        return leadership
-                .deleteLeaderPriority(id)
-                .thenCompose(done -> changes.remove(id))
+        return changes.remove(id)
+                .thenCompose(changed -> deletePriority(id))
                 .handle(
                         (changed, failure) ->
                                 failure == null
                                         ? HttpResponses.message(200, "removed, pd: " + shown)
                                         : notRemoved(KvException.unwrapped(failure)));
+    }
+
+    private CompletableFuture<Void> deletePriority(long id) {
+        boolean self = leadership.raftLeader().map(leader -> leader.id() == id).orElse(true);
+        return self
+                ? CompletableFuture.completedFuture(null)
+                : leadership.deleteLeaderPriority(id).exceptionally(failure -> null);
     }
 
     private static HttpReply notRemoved(Throwable cause) {

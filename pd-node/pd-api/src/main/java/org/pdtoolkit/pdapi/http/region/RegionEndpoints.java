@@ -132,6 +132,19 @@ public final class RegionEndpoints implements HttpEndpoints {
         return region;
     }
 
+    /**
+     * PD's releases return an empty region for one that does not exist, and TiDB fails a whole
+     * query on any other status. PD's HTTP client always names its caller; pdctl and scripts get a
+     * 404.
+     */
+    private static HttpReply lookupReply(HttpCall call, Region region, Object asked) {
+        if (region != null || call.field("X-Caller-ID").orElse("pdctl").equals("pdctl")) {
+            return regionReply(requireFound(region, asked));
+        }
+        return HttpReply.of(
+                200, "application/octet-stream", "{\"id\":0,\"start_key\":\"\",\"end_key\":\"\"}");
+    }
+
     private CompletionStage<HttpReply> byId(HttpCall call, List<String> variables) {
         long id = GoNumbers.parseId(variables.get(0));
         if (id == 0) {
@@ -139,13 +152,12 @@ public final class RegionEndpoints implements HttpEndpoints {
             // to {}.
             return done(HttpResponses.tree(400, Map.of()));
         }
-        return done(
-                regionReply(requireFound(cluster.regions().get(id), Long.toUnsignedString(id))));
+        return done(lookupReply(call, cluster.regions().get(id), Long.toUnsignedString(id)));
     }
 
     private CompletionStage<HttpReply> byKey(HttpCall call, List<String> variables) {
         Bytes key = key(call, RawQuery.bytes(lastSegment(call.rawPath())));
-        return done(regionReply(requireFound(cluster.regions().at(key), RegionJson.key(key))));
+        return done(lookupReply(call, cluster.regions().at(key), RegionJson.key(key)));
     }
 
     private static String lastSegment(String rawPath) {

@@ -118,7 +118,7 @@ public final class AffinityEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> createOrDelete(HttpCall call, List<String> variables) {
-        return Query.has(call, "delete") ? deleteMany(call) : create(call);
+        return Query.isOn(call, "delete") ? deleteMany(call) : create(call);
     }
 
     private CompletionStage<HttpReply> create(HttpCall call) {

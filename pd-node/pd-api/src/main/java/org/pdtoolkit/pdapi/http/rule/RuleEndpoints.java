@@ -268,7 +268,7 @@ public final class RuleEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> deleteBundles(HttpCall call, List<String> variables) {
         String id = PathDecoder.decode(variables.get(0));
         CompletionStage<ChangeSummary.Source> deleted =
-                Query.has(call, "regexp")
+                Query.isOn(call, "regexp")
                         ? requests.deleteBundles(RequestPattern.compile(id))
                         : requests.deleteBundle(id);
         return reply(deleted, "Delete group and rules successfully.");

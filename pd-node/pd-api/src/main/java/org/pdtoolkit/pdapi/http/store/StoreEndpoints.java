@@ -164,7 +164,7 @@ public final class StoreEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> remove(HttpCall call, List<String> variables) {
         long id = GoNumbers.parsePathId(variables.get(0));
-        boolean force = Query.has(call, "force");
+        boolean force = Query.isOn(call, "force");
         return changed(changes.remove(id, force), "The store is set as Offline.");
     }
 
@@ -186,7 +186,7 @@ public final class StoreEndpoints implements HttpEndpoints {
             throw new BadRequestException(new ApiException(RequestErrors.LABEL_RESERVED, ENGINE));
         }
         labels.forEach(StoreEndpoints::check);
-        boolean only = Query.has(call, "force");
+        boolean only = Query.isOn(call, "force");
         return changed(changes.setLabels(id, labels, only), "The store's label is updated.");
     }
 

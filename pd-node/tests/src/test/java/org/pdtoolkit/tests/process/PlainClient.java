@@ -1,0 +1,71 @@
+package org.pdtoolkit.tests.process;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.wire.metapb.Peer;
+import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.metapb.Store;
+import org.pdtoolkit.wire.pdpb.BootstrapRequest;
+import org.pdtoolkit.wire.pdpb.BootstrapResponse;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+
+/** A client of a {@link LocalCluster} that repeats nothing, so that it sees every failure. */
+final class PlainClient {
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final LocalCluster cluster;
+
+    PlainClient(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Bootstraps the cluster with store 1 and region 2. */
+    void bootstrap() {
+        String leader = cluster.clientUrl(cluster.awaitLeader(Await.LIMIT));
+        BootstrapRequest request =
+                BootstrapRequest.newBuilder()
+                        .setHeader(
+                                RequestHeader.newBuilder()
+                                        .setClusterId(cluster.endpoints().clusterId()))
+                        .setStore(
+                                Store.newBuilder()
+                                        .setId(1)
+                                        .setAddress("mock://1")
+                                        .setVersion("8.5.0"))
+                        .setRegion(
+                                Region.newBuilder()
+                                        .setId(2)
+                                        .addPeers(Peer.newBuilder().setId(3).setStoreId(1)))
+                        .build();
+        BootstrapResponse response =
+                PDGrpc.newBlockingStub(cluster.endpoints().channel(leader)).bootstrap(request);
+        assertFalse(response.getHeader().hasError(), response.toString());
+    }
+
+    /** Returns the status and the body, separated by a space. */
+    String send(String member, String method, String path, String body, String... headers) {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(URI.create(cluster.clientUrl(member) + path))
+                        .timeout(Await.LIMIT)
+                        .method(method, HttpRequest.BodyPublishers.ofString(body));
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        try {
+            HttpResponse<String> response =
+                    http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return response.statusCode() + " " + response.body();
+        } catch (IOException e) {
+            return "0 " + e;
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
