@@ -59,7 +59,9 @@ class RepeatedAndRefusedCallsTest {
 
         assertEquals("200 {\"id\":0,\"start_key\":\"\",\"end_key\":\"\"}", found);
         assertTrue(send("GET", "region/id/9", "").startsWith("404 "));
-        assertTrue(send("GET", "region/id/9", "", "X-Caller-ID", "pdctl").startsWith("404 "));
+        for (String tool : List.of("pdctl", "pd-ctl")) {
+            assertTrue(send("GET", "region/id/9", "", "X-Caller-ID", tool).startsWith("404 "));
+        }
     }
 
     @Test

@@ -56,7 +56,7 @@ interface CrashRules extends KitSubject {
     @Tag("long")
     @Test
     default void LOG_05_ORD_04_ORD_07_SNP_01_SNP_04_everyCutOfManyHistories() {
-        for (long seed = 100; seed < 160; seed++) {
+        for (long seed : LongRunSeeds.of(100, 60)) {
             losePowerAtEveryStep(History.random(seed, 120));
         }
     }

@@ -40,7 +40,7 @@ interface RegionCrashRules extends RegionRules {
     @Tag("long")
     @Test
     default void RGN_02_everyCutOfManyHistoriesLeavesAPrefix() {
-        for (long seed = 200; seed < 230; seed++) {
+        for (long seed : LongRunSeeds.of(200, 30)) {
             losePowerAtEveryStep(new RegionHistory(seed, 150), 4);
         }
     }

@@ -134,11 +134,11 @@ public final class RegionEndpoints implements HttpEndpoints {
 
     /**
      * PD's releases return an empty region for one that does not exist, and TiDB fails a whole
-     * query on any other status. PD's HTTP client always names its caller; pdctl and scripts get a
-     * 404.
+     * query on any other status. PD's HTTP client always names its caller; scripts, pdctl and
+     * pd-ctl keep the 404.
      */
     private static HttpReply lookupReply(HttpCall call, Region region, Object asked) {
-        if (region != null || call.field("X-Caller-ID").orElse("pdctl").equals("pdctl")) {
+        if (region != null || call.field("X-Caller-ID").orElse("").matches("|pd-?ctl.*")) {
             return regionReply(requireFound(region, asked));
         }
         return HttpReply.of(
