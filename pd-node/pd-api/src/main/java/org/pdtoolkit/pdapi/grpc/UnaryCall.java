@@ -10,6 +10,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.grpc.UnaryResponses;
 import org.pdtoolkit.net.work.FailureLog;
 import org.pdtoolkit.pdapi.errors.PlacementErrorRows;
@@ -115,16 +116,13 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
     }
 
     private void fail(StreamObserver<A> client, Throwable failure) {
-        if (failure instanceof HeaderError refused && headerOnly.isPresent()) {
-            Optional<Status> moved =
-                    needsLeader(refused)
-                            ? admission.checks().leaderChangeRefusal()
-                            : Optional.empty();
-            if (moved.isPresent()) {
-                // An error in the header would not make the client look for the new leader.
-                client.onError(moved.get().asRuntimeException());
-                return;
-            }
+        Optional<Status> moved =
+                hidesLeaderChange(failure)
+                        ? admission.checks().leaderChangeRefusal()
+                        : Optional.empty();
+        if (moved.isPresent()) {
+            client.onError(moved.get().asRuntimeException());
+        } else if (failure instanceof HeaderError refused && headerOnly.isPresent()) {
             UnaryResponses.replyWithError(
                     client,
                     headerOnly.get().apply(refused.header(admission.checks().clusterId())),
@@ -140,9 +138,18 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
         }
     }
 
-    private boolean needsLeader(HeaderError refused) {
-        return refused.row() == ErrorCatalogue.NOT_BOOTSTRAPPED
-                || (access != Access.ANY_MEMBER && access != Access.BOOTSTRAPPED_OR_FOLLOWER);
+    /** Returns whether an error would not make the client look for a new leader. */
+    private boolean hidesLeaderChange(Throwable failure) {
+        if (failure instanceof HeaderError refused
+                && refused.row() == ErrorCatalogue.NOT_BOOTSTRAPPED) {
+            return true;
+        }
+        boolean vague =
+                failure instanceof HeaderError
+                        || failure instanceof KvException
+                        || (failure instanceof StatusRuntimeException refused
+                                && refused.getStatus().getCode() == Status.Code.UNKNOWN);
+        return vague && access != Access.ANY_MEMBER && access != Access.BOOTSTRAPPED_OR_FOLLOWER;
     }
 
     private static RuntimeException translated(ApiException refused) {

@@ -213,13 +213,13 @@ public final class ElectionHistory implements EventSink {
             Bytes key = records.get(i).key();
             if (kept >= KEPT_MAX) {
                 writes.add(Op.Delete.of(key));
-            } else if (i == 0 || !key.equals(KeyPath.electionRounds(records.get(i - 1).key()))) {
+            } else if (i == 0 || !key.equals(keys.electionRounds(records.get(i - 1).key()))) {
                 kept++;
             }
         }
         Bytes key = keys.election(revision);
         writes.add(Op.Put.of(key, encode(told)));
-        writes.add(Op.Put.of(KeyPath.electionRounds(key), ElectionRounds.encode(told.voting())));
+        writes.add(Op.Put.of(keys.electionRounds(key), ElectionRounds.encode(told.voting())));
         kv.txn(List.of(), writes, List.of(), (result, error) -> {});
     }
 
@@ -257,12 +257,12 @@ public final class ElectionHistory implements EventSink {
     /**
      * Decodes the records, newest first. Skips malformed values, which any etcd client can write.
      */
-    private static List<Election> decode(OpResult.Range found) {
+    private List<Election> decode(OpResult.Range found) {
         List<Election> records = new ArrayList<>();
         Map<Bytes, Bytes> values = new HashMap<>();
         found.pairs().forEach(pair -> values.put(pair.key(), pair.value()));
         for (KeyValue pair : found.pairs()) {
-            Bytes rounds = values.get(KeyPath.electionRounds(pair.key()));
+            Bytes rounds = values.get(keys.electionRounds(pair.key()));
             String[] fields = pair.value().toUtf8().split("\t", FIELDS);
             if (fields.length == FIELDS) {
                 try {

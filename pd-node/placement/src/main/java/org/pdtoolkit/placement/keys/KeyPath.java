@@ -445,7 +445,7 @@ public final class KeyPath {
     }
 
     /** Returns the key for the votes of an election. It sorts directly after the record's key. */
-    public static Bytes electionRounds(Bytes electionKey) {
+    public Bytes electionRounds(Bytes electionKey) {
         return Bytes.utf8(electionKey.toUtf8() + "/rounds");
     }
 
