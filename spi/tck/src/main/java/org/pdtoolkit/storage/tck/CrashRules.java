@@ -56,8 +56,8 @@ interface CrashRules extends KitSubject {
     @Tag("long")
     @Test
     default void LOG_05_ORD_04_ORD_07_SNP_01_SNP_04_everyCutOfManyHistories() {
-        for (long seed : LongRunSeeds.of(100, 60)) {
-            losePowerAtEveryStep(History.random(seed, 120));
+        for (long seed : LongRun.seeds(100, 60)) {
+            losePowerAtEveryStep(History.random(seed, LongRun.size(120, 40)));
         }
     }
 

@@ -26,7 +26,11 @@ interface DamageRules extends KitSubject {
     @Tag("long")
     @Test
     default void STO_01_SNP_03_aFlippedBitInAnyByteOfLargerFilesIsFoundOrHarmless() {
-        flipBits(History.random(11, 40), Integer.MAX_VALUE);
+        flipBits(History.random(LongRun.seed(11), 40), opensOfALongRule());
+    }
+
+    private int opensOfALongRule() {
+        return LongRun.size(Integer.MAX_VALUE, 1 + opensOfADamageRule() / 10);
     }
 
     /**
@@ -76,7 +80,7 @@ interface DamageRules extends KitSubject {
     @Tag("long")
     @Test
     default void STO_01_filesCutAnywhereShowAPrefixOrAreRefused() {
-        truncateFiles(History.random(12, 40), Integer.MAX_VALUE);
+        truncateFiles(History.random(LongRun.seed(12), 40), opensOfALongRule());
     }
 
     private void truncateFiles(History history, int opensMax) {

@@ -52,7 +52,7 @@ interface KillRules extends RegionRules {
     @Tag("long")
     @Test
     default void LOG_05_ORD_04_ORD_07_SNP_02_manyKillsKeepAllOrNothing() throws Exception {
-        killAtRandom(Kind.RAFT, 250);
+        killAtRandom(Kind.RAFT, LongRun.size(250, 25));
     }
 
     @Test

@@ -40,8 +40,9 @@ interface RegionCrashRules extends RegionRules {
     @Tag("long")
     @Test
     default void RGN_02_everyCutOfManyHistoriesLeavesAPrefix() {
-        for (long seed : LongRunSeeds.of(200, 30)) {
-            losePowerAtEveryStep(new RegionHistory(seed, 150), 4);
+        for (long seed : LongRun.seeds(200, 30)) {
+            losePowerAtEveryStep(
+                    new RegionHistory(seed, LongRun.size(150, 70)), LongRun.size(4, 2));
         }
     }
 

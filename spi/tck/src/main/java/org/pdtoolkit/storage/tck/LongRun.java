@@ -1,0 +1,36 @@
+package org.pdtoolkit.storage.tck;
+
+import java.util.stream.LongStream;
+
+/**
+ * The seeds and sizes of the rules tagged "long".
+ *
+ * <p>At full size such a rule is too long for CI with a backend that is slow to open. If the system
+ * property {@code test.slice} has the number of a commit, as in pd-toolkit's own CI, it runs at
+ * about the size of the ordinary rule instead, on a seed that no other commit gets.
+ */
+final class LongRun {
+    private static final long FIRST_FRESH = 10_000_000;
+
+    private LongRun() {}
+
+    /** Returns {@code count} seeds that begin with {@code first}, or a fresh one in a slice. */
+    static long[] seeds(long first, int count) {
+        Long commit = commit();
+        return commit == null
+                ? LongStream.range(first, first + count).toArray()
+                : new long[] {FIRST_FRESH + commit};
+    }
+
+    static long seed(long fixed) {
+        return seeds(fixed, 1)[0];
+    }
+
+    static int size(int full, int inSlice) {
+        return commit() == null ? full : inSlice;
+    }
+
+    private static Long commit() {
+        return Long.getLong("test.slice");
+    }
+}
