@@ -115,7 +115,9 @@ await_member() {
     until "$root/scripts/pdctl" -u "127.0.0.1:$(client_port "${1#pd}")" --timeout 2s member status \
         >/dev/null 2>&1 {lock}>&-; do
         find_pid "$1"
-        [[ -n $pid ]] && ((SECONDS < end)) || fail 1 "playground: $1 did not start; see $dir/$1/log"
+        if [[ -z $pid ]] || ((SECONDS >= end)); then
+            fail 1 "playground: $1 did not start; see $dir/$1/log"
+        fi
         sleep 0.2
     done
     say "started $1 with the $(storage_of "${1#pd}") backend"
