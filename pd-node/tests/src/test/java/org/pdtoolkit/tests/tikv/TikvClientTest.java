@@ -30,6 +30,11 @@ class TikvClientTest {
     private static final long PAUSE_NANOS = 2_000_000;
     private static final int REGIONS = 12;
 
+    /**
+     * PD splits the last region at the bounds of the default keyspace, some time after the start.
+     */
+    private static final int KEYSPACE_SPLITS = 2;
+
     private static LocalCluster cluster;
     private static NodeProcess stores;
     private static TikvClient client;
@@ -57,7 +62,7 @@ class TikvClientTest {
 
     private static boolean allRegionsAreThere() {
         try {
-            return client.regions(100) >= REGIONS;
+            return client.regions(100) == REGIONS + KEYSPACE_SPLITS;
         } catch (RuntimeException notYet) {
             return false;
         }
