@@ -1,0 +1,204 @@
+"""Placement rules and region label rules."""
+
+from urllib.parse import quote
+
+from pair import unordered
+
+from areas.base import DEFAULT_RULE, KEYS, Area
+
+
+class Rules(Area):
+    LAYOUT, WEIGHT = 3, 2
+
+    def state(self):
+        self.get("config/placement-rule")
+        self.get("config/replicate")
+
+    def clean(self):
+        self.http("POST", "config", body={"enable-placement-rules": "true"})
+        for count in 2, 3:  # the rule and the settings must agree before either can change
+            for side, n in enumerate(self.p.nodes):
+                now = n.get("config/replicate")
+                rule = dict(
+                    DEFAULT_RULE,
+                    count=now["max-replicas"],
+                    isolation_level=now["isolation-level"],
+                    location_labels=now["location-labels"].replace(",", " ").split(),
+                )
+                n.http("POST", "config/placement-rule", [{"group_id": "pd", "rules": [rule]}])
+                n.http("POST", "config/replicate", dict(self.p.config["replication"], **{"max-replicas": count}))
+        Area.clean(self)
+
+    def group(self):
+        return self.pick("pd", "tiflash", "TiDB_DDL_43", "TiDB_DDL_47")
+
+    def name(self):
+        return self.pick("default", "a", "table-43-r")
+
+    def rule(self, group=None):
+        a, b = self.span()
+        rule = {
+            "group_id": group or self.group(),
+            "id": self.mostly(self.name(), ""),
+            "start_key": self.mostly(a, "zz", "74"),
+            "end_key": b,
+            "role": self.mostly(self.pick("voter", "voter", "follower", "learner", "leader"), "Voter", ""),
+            "count": self.mostly(self.pick(1, 1, 2, 3), 0, -1, 9),
+        }
+        test = lambda: self.mostly(
+            self.pick(
+                ("zone", "in", ["z1"]),
+                ("zone", "notIn", ["z2", "z3"]),
+                ("engine", "in", ["tiflash"]),
+                ("engine", "notIn", ["tiflash"]),
+                ("host", "exists", None),
+                ("disk", "notExists", []),
+            ),
+            ("zone", "in", ["nowhere"]),
+            ("zone", "is", ["z1"]),
+            ("zone", "in", []),
+        )
+        for k, v in {
+            "index": self.pick(1, 40),
+            "override": True,
+            "location_labels": self.pick(["zone", "host"], ["host"], []),
+            "isolation_level": self.pick("zone", "rack"),
+            "label_constraints": [dict(zip(("key", "op", "values"), t)) for t in self.some(test, 2)],
+        }.items():
+            if self.rarely(0.3):
+                rule[k] = v
+        return rule
+
+    def bundle(self, g):
+        return {
+            "group_id": g,
+            "group_index": self.pick(0, 40, 120),
+            "group_override": self.rarely(0.4),
+            "rules": self.pick(None, [], *[[*{x["id"]: x for x in self.some(lambda: self.rule(g), 2)}.values()]] * 4),
+        }
+
+    def do_rule(self):
+        self.http("POST", "config/rule", body=self.rule())
+
+    def do_default(self):
+        self.http(
+            "POST",
+            "config/rule",
+            body=dict(DEFAULT_RULE, count=self.pick(1, 3, 5), location_labels=self.pick([], ["zone"])),
+            tag="default",
+        )
+
+    def do_rules(self):
+        self.http("POST", "config/rules", body=self.some(self.rule, 2))
+
+    def do_batch(self):
+        one = lambda: self.pick(
+            dict(self.rule(), action="add"),
+            {
+                "action": "del",
+                "group_id": self.group(),
+                "id": self.pick("a", "table-"),
+                "delete_by_id_prefix": self.rarely(0.5),
+            },
+        )
+        self.http("POST", "config/rules/batch", body=self.some(one))
+
+    def do_delete(self):
+        self.http(
+            "DELETE",
+            self.pick("config/rule/{}/{}", "config/rule_group/{}", "config/placement-rule/{}"),
+            self.group(),
+            self.name(),
+        )
+
+    def do_delete_many(self):
+        self.http("DELETE", "config/placement-rule/{}?regexp", quote(self.pick("TiDB_DDL_.*", "^ti", "4[37]$", "(")))
+
+    def do_group(self):
+        self.http(
+            "POST",
+            "config/rule_group",
+            body={"id": self.group(), "index": self.pick(0, 1, 120), "override": self.rarely(0.3)},
+        )
+
+    def do_bundle(self):
+        g = self.group()
+        self.http("POST", "config/placement-rule/{}", self.mostly(g, "other"), body=self.bundle(g))
+
+    def do_bundles(self):
+        self.http(
+            "POST",
+            "config/placement-rule" + self.pick("", *["?partial=true"] * 3),
+            body=[self.bundle(g) for g in sorted({*self.some(self.group, 2)})],
+        )
+
+    def do_setting(self):
+        self.set(
+            *self.pick(
+                ("max-replicas", self.pick(1, 5)),
+                ("location-labels", self.pick("zone,host", "host", "")),
+                ("isolation-level", self.pick("zone", "")),
+                ("enable-placement-rules", self.pick("true", "true", "false")),
+            ),
+            "replication",
+        )
+
+    def do_read(self):
+        for path in "rule_groups", "rules/group/{}", "rule/{}/{}", "rule_group/{}", "placement-rule/{}":
+            self.get("config/" + path, self.group(), self.name())
+        self.get("config/rules", shape=lambda v: sorted(v, key=lambda x: (x["group_id"], x["id"])))
+        self.get("config/rules/key/{}", self.pick(*KEYS))
+        self.get("config/rules/region/{}", self.region_id())
+        self.get("config/rules/region/{}/detail", self.region_id())
+        self.get("regions/replicated?startKey={}&endKey={}", *self.span())
+
+
+class Labels(Area):
+    LAYOUT, ANCHOR, NAMES = 5, True, ("schema/shop/orders", "schema/shop/orders/p 1", "schema/büro/a+b%", "import-1")
+
+    def state(self):
+        self.get(
+            "config/region-label/rules",
+            shape=lambda v: unordered([x for x in v if not x["id"].startswith("keyspaces/")]),
+        )
+
+    def clean(self):
+        for name in self.NAMES:
+            self.http("DELETE", "config/region-label/rule/{}", quote(name, ""))
+
+    def rule(self):
+        label = lambda: {
+            "key": self.mostly(self.pick("schedule", "merge_option", "db"), ""),
+            "value": self.mostly(self.pick("deny", "allow"), ""),
+            **self.mostly({}, {"ttl": "1h"}, {"ttl": "soon"}),
+        }
+        ranges = [dict(zip(("start_key", "end_key"), self.span())) for _ in range(self.pick(1, 1, 2))]
+        return {
+            "id": self.mostly(self.pick(*self.NAMES), ""),
+            "index": self.p.fresh() - self.base,
+            "labels": self.mostly([*{x["key"]: x for x in self.some(label, 2)}.values()], []),
+            "rule_type": self.mostly("key-range", "range"),
+            "data": self.mostly(ranges, [], None, [{"start_key": "zz", "end_key": ""}]),
+        }
+
+    def do_set(self):
+        self.http("POST", "config/region-label/rule", body=self.rule())
+
+    def do_patch(self):
+        self.http(
+            "PATCH",
+            "config/region-label/rules",
+            body={
+                "sets": self.pick(None, [], self.some(self.rule, 2)),
+                "deletes": self.r.sample(self.NAMES, self.pick(0, 1, 2)),
+            },
+        )
+
+    def do_delete(self):
+        self.http("DELETE", "config/region-label/rule/{}", quote(self.pick(*self.NAMES), ""))
+
+    def do_read(self):
+        self.get("config/region-label/rule/{}", quote(self.pick(*self.NAMES), ""))
+        self.get("config/region-label/rules/ids", body=self.r.sample(self.NAMES, self.pick(0, 1, 3)))
+        self.get("region/id/{}/labels", self.region_id(), shape=unordered)
+        self.get("region/id/{}/label/{}", self.region_id(), self.pick("schedule", "db"))
