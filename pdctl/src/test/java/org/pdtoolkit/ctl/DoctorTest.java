@@ -435,6 +435,42 @@ class DoctorTest {
     }
 
     @Test
+    void refusedStoresGetTheirReasonAndNoAdviceOfUnsafeRecovery() {
+        stores("Disconnected", "Disconnected", "Up", "Up");
+        String all = "stores?state=0&state=1&state=2";
+        String refusal =
+                "{'id':%d,'address':'a','cause':'address','reason':'duplicated store"
+                        + " address','next_step':'give it another'}";
+        responses.put(
+                all,
+                "{'refused_stores':"
+                        + List.of(refusal.formatted(1), refusal.formatted(2))
+                        + ","
+                        + responses.get(all).substring(1));
+        responses.put("admin/unsafe/remove-failed-stores/show", "[]");
+
+        Cli cli = doctor();
+
+        assertTrue(problems(cli).contains("stores failed"), cli.out());
+        assertTrue(
+                cli.out().contains("PD refused store 2 at a, 0s ago: duplicated store address"),
+                cli.out());
+        assertTrue(cli.out().contains("for store 1 at a, give it another"), cli.out());
+        assertFalse(cli.out().contains("recover") || cli.out().contains("start stores"), cli.out());
+    }
+
+    @Test
+    void rejectLeaderNeedsItsScheduler() {
+        responses.put(
+                "config", "{'label-property':{'reject-leader':[{'key':'zone','value':'z'}]}}");
+
+        Cli cli = doctor();
+
+        assertEquals("scheduling warning", problems(cli));
+        assertTrue(cli.out().contains("scheduler add label-scheduler"), cli.out());
+    }
+
+    @Test
     void anInternalErrorKeepsTheTableAndDebugPrintsItsStack() {
         responses.put("admin/failures", "{'internal_errors':[{'last_time':'never'}]}");
 

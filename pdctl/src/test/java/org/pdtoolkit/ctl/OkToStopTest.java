@@ -183,6 +183,7 @@ class OkToStopTest {
                     "{'replication-mode':'dr_auto_sync','dr-auto-sync':"
                             + "{'label-key':'zone','primary':'z1','dr':'z2'}}");
         }
+        serve(API + "config/replicate", "{'max-replicas':3}");
         serve(API + "replication_mode/status", "{'dr-auto-sync':{'state':'" + state + "'}}");
     }
 
@@ -199,6 +200,19 @@ class OkToStopTest {
                 "ok to stop store 1: every region keeps a quorum (1 of 1 affected)\n", cli.out());
         assertEquals("note: waiting for the next heartbeat of stores 2, 3\n", cli.err());
         assertEquals(0, cli.exit());
+    }
+
+    @Test
+    void aNewLeaderGetsTimeForTheFirstHeartbeats() {
+        stores(0, 0, 0);
+        stores(0, 9, 9);
+        oneRegion("1 2 3", "'approximate_size':0");
+        oneRegion("1 2 3", null);
+
+        Cli cli = okToStop("1");
+
+        assertEquals(0, cli.exit(), cli.err());
+        assertTrue(cli.err().contains("the PD leader is new"), cli.err());
     }
 
     @Test

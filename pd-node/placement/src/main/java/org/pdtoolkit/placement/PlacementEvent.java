@@ -321,6 +321,29 @@ public sealed interface PlacementEvent {
         }
     }
 
+    /**
+     * The persisted timestamp upper bound was missing, or below another stored timestamp.
+     *
+     * @param aheadMillis the start of the timestamps minus the wall clock
+     */
+    record BoundReplaced(boolean missing, long aheadMillis) implements PlacementEvent {
+        @Override
+        public Severity severity() {
+            return Severity.WARN;
+        }
+
+        @Override
+        public String message() {
+            return "the persisted upper bound of TSO timestamps is "
+                    + (missing
+                            ? "missing although the cluster has stores"
+                            : "below a stored safe point or timestamp")
+                    + "; timestamps continue above all stored ones: ahead_of_clock="
+                    + aheadMillis
+                    + "ms. Never delete or lower that key";
+        }
+    }
+
     /** Replaces {@link ClockBehind} while the lead of a recovery explains the difference. */
     record RecoveryLead(Recovery recovery, long aheadMillis) implements PlacementEvent {
         @Override

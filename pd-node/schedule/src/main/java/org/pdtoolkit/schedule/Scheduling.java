@@ -22,6 +22,7 @@ import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.schedule.scheduler.RegionScatterer;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
 import org.pdtoolkit.schedule.scheduler.SplitScatter;
+import org.pdtoolkit.schedule.store.RefusedStores;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
@@ -60,6 +61,7 @@ public final class Scheduling {
     private final StoreLifecycle storeLifecycle;
     private final UnsafeRecovery recovery;
     private final MaintenanceTracker maintenance;
+    private final RefusedStores refusedStores;
     private DiagnosisListener diagnosisListener = DiagnosisListener.SILENT;
     private BiConsumer<Long, Long> splitListener = (regionId, version) -> {};
     private long nextOperators;
@@ -84,6 +86,7 @@ public final class Scheduling {
         recovery = new UnsafeRecovery(cluster);
         cluster.unregisteredSilence(recovery.unregistered()::silentMillis);
         maintenance = new MaintenanceTracker(cluster);
+        refusedStores = new RefusedStores(cluster::now);
     }
 
     public Cluster cluster() {
@@ -102,6 +105,10 @@ public final class Scheduling {
     /** Returns the schedulers, which balance load between stores. */
     public Schedulers schedulers() {
         return schedulers;
+    }
+
+    public RefusedStores refusedStores() {
+        return refusedStores;
     }
 
     public RegionScatterer scatter() {

@@ -309,7 +309,7 @@ public enum DataErrors implements ErrorRow {
                 "safe points cannot decrease: read the current value first";
         static final String KEYSPACES = "list the keyspaces with 'pdctl keyspace list'";
         static final String KEYSPACE_NAME =
-                "use 1 to 20 letters, digits, hyphens or underscores; DEFAULT is reserved";
+                "use 1 to 255 letters, digits, hyphens or underscores; DEFAULT is reserved";
         static final String KEYSPACE_ID = "use a keyspace id from 1 to 16777215";
         static final String GROUPS =
                 "list the resource groups with GET /resource-manager/api/v1/config/groups";

@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ProxyFallback;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.UnregisteredStores;
 import org.pdtoolkit.ctl.render.Console;
 
@@ -142,6 +143,15 @@ public final class CommandRunner implements Session.Runner {
         try {
             line.action().run(call);
         } catch (CtlException e) {
+            int empty = call.arguments().indexOf("");
+            if (empty >= 0 && e.is(Reason.MISSING_ROUTE)) {
+                throw e.reworded(
+                        e.exit(),
+                        "argument %d of '%s' is empty"
+                                .formatted(empty + 1, String.join(" ", line.path())),
+                        "give a value; if it comes from a shell variable, check that the"
+                                + " variable is set");
+            }
             throw UnregisteredStores.clarify(call::failFastClient, e);
         }
     }

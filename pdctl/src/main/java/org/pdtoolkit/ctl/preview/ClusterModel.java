@@ -15,6 +15,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
+import org.pdtoolkit.ctl.model.RuleJson;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -23,7 +24,6 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleChange;
 import org.pdtoolkit.schedule.rule.RuleGroup;
-import org.pdtoolkit.schedule.rule.RuleInput;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
@@ -68,7 +68,7 @@ public final class ClusterModel {
                 RuleGroup group = group(bundle);
                 groups.put(group.id(), group);
                 for (Object json : Json.list(bundle, "rules")) {
-                    Rule rule = ruleInput(group.id(), json).stored();
+                    Rule rule = RuleJson.input(group.id(), json).stored();
                     rules.put(rule.key(), rule);
                 }
             }
@@ -233,7 +233,7 @@ public final class ClusterModel {
     }
 
     private Rule rule(String bundle, Object json) {
-        return ruleInput(bundle, json).check(bundle, cluster.settings(), cluster.stores());
+        return RuleJson.input(bundle, json).check(bundle, cluster.settings(), cluster.stores());
     }
 
     private static RuleGroup group(Object bundle) {
@@ -243,40 +243,11 @@ public final class ClusterModel {
                 flag(bundle, "group_override"));
     }
 
-    /** Converts a rule in PD's JSON. {@code group} applies if the rule does not name its group. */
-    public static RuleInput ruleInput(String group, Object rule) {
-        List<RuleInput.Constraint> constraints = new ArrayList<>();
-        for (Object one : Json.list(rule, "label_constraints")) {
-            constraints.add(
-                    new RuleInput.Constraint(
-                            Json.text(one, "key"), Json.text(one, "op"), strings(one, "values")));
-        }
-        return new RuleInput(
-                Json.text(rule, "group_id").isEmpty() ? group : Json.text(rule, "group_id"),
-                Json.text(rule, "id"),
-                number(rule, "index"),
-                flag(rule, "override"),
-                Json.text(rule, "start_key"),
-                Json.text(rule, "end_key"),
-                Json.text(rule, "role"),
-                flag(rule, "is_witness"),
-                number(rule, "count"),
-                constraints,
-                strings(rule, "location_labels"),
-                Json.text(rule, "isolation_level"),
-                0,
-                0);
-    }
-
     private static long number(Object json, String name) {
         return Json.field(json, name) == null ? 0 : Long.parseLong(Json.text(json, name));
     }
 
     private static boolean flag(Object json, String name) {
         return Json.text(json, name).equals("true");
-    }
-
-    private static List<String> strings(Object json, String name) {
-        return Json.list(json, name).stream().map(String::valueOf).toList();
     }
 }

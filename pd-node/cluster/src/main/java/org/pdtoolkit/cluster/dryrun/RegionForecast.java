@@ -43,6 +43,7 @@ final class RegionForecast {
                     KeyPath.STORES,
                     KeyPath.STORE_WEIGHTS,
                     KeyPath.DOWN_STORES,
+                    KeyPath.LIMITS_BEFORE_REMOVAL,
                     KeyPath.RULES,
                     KeyPath.RULE_GROUPS);
 

@@ -55,6 +55,7 @@ public final class EventRecorder {
         quorums = new QuorumEvents(cluster, sink);
         stores = new StoreEvents(cluster, sink, quorums::setLostStores);
         scheduling.operators().watch(this::onOperatorEvent);
+        scheduling.refusedStores().listener(refusal -> contain(() -> stores.onRefused(refusal)));
         scheduling.splitListener(ranges::onSplitApproved);
     }
 

@@ -1,11 +1,13 @@
 package org.pdtoolkit.cluster.events;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.logging.log4j.Level;
 import org.pdtoolkit.cluster.history.EventKind;
@@ -14,6 +16,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.store.Maintenance;
 import org.pdtoolkit.schedule.store.NodeState;
+import org.pdtoolkit.schedule.store.RefusedStores;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.units.GoDuration;
@@ -30,6 +33,7 @@ final class StoreEvents {
     /** The time that stores get to send a heartbeat after a stall; TiKV sends one every 10 s. */
     private static final long STALL_GRACE_MILLIS = 12_000;
 
+    private static final String REFUSALS = "refusals of stores";
     private static final String UP = "Up";
     private static final String DISCONNECTED = "Disconnected";
     private static final String DOWN = "Down";
@@ -147,6 +151,7 @@ final class StoreEvents {
         last.info = info;
         if (info.startSeconds() != before.startSeconds()) {
             record(Level.INFO, last, "restarted", "restarted" + describe(info), Map.of());
+            recordOverwrittenLabels(before, last);
         }
         if (info.state() != before.state()) {
             String state = name(info.state());
@@ -154,6 +159,69 @@ final class StoreEvents {
             boolean leaving = info.state().compareTo(NodeState.REMOVING) >= 0;
             recordState(leaving, last, state, previous, " (was " + previous + ")");
         }
+    }
+
+    private void recordOverwrittenLabels(StoreInfo before, Seen store) {
+        List<String> changes = new ArrayList<>();
+        new TreeMap<>(before.labels())
+                .forEach(
+                        (key, value) -> {
+                            if (!value.equals(store.info.label(key))) {
+                                changes.add(
+                                        key
+                                                + "="
+                                                + value
+                                                + " with "
+                                                + key
+                                                + "="
+                                                + store.info.label(key));
+                            }
+                        });
+        if (!changes.isEmpty()) {
+            record(
+                    Level.WARN,
+                    store,
+                    "labels-overwritten",
+                    "replaced "
+                            + String.join(", ", changes)
+                            + " at its restart; a store's own configuration overrides"
+                            + " labels set in PD",
+                    Map.of());
+        }
+    }
+
+    /**
+     * Records a refusal. All refused stores share one budget, because any client can invent ids.
+     */
+    void onRefused(RefusedStores.Refusal refusal) {
+        List<Long> ids =
+                refusal.cause() == RefusedStores.Cause.CLUSTER
+                        ? List.of()
+                        : List.of(refusal.storeId());
+        if (!sink.admit(Budget.STORE_CHANGES, REFUSALS, 1)) {
+            sink.summarize(EventKind.STORE, REFUSALS, List.of(), 1);
+            return;
+        }
+        sink.record(
+                Level.WARN,
+                "store refused",
+                new HistoryEvent(
+                        sink.unixMillis(),
+                        EventKind.STORE,
+                        refusal.store() + " was refused: " + refusal.reason(),
+                        List.of(),
+                        ids,
+                        List.of(),
+                        Map.of(
+                                "change",
+                                "refused",
+                                "cause",
+                                refusal.cause().text(),
+                                "address",
+                                refusal.address(),
+                                "next_step",
+                                refusal.nextStep()),
+                        0));
     }
 
     private static String name(NodeState state) {

@@ -1,8 +1,10 @@
 package org.pdtoolkit.cluster.keyspace;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -70,9 +72,11 @@ final class KeyspaceBounds {
                 });
     }
 
-    /** Returns whether both ends of the key range are region boundaries. */
-    static boolean isSplit(RegionReader regions, KeySpan span) {
-        return beginsAt(regions, span.start()) && beginsAt(regions, span.end());
+    /** Returns whether both ends of both key ranges are region boundaries. */
+    static boolean isSplit(RegionReader regions, long id) {
+        return Stream.of(Kind.values())
+                .map(kind -> of(id, kind))
+                .allMatch(span -> beginsAt(regions, span.start()) && beginsAt(regions, span.end()));
     }
 
     /**
@@ -102,11 +106,15 @@ final class KeyspaceBounds {
         return KeyPath.REGION_LABELS + RULE + id;
     }
 
-    static Bytes rule(long id, Kind kind) {
-        KeySpan span = of(id, kind);
-        Map<String, Object> range = new LinkedHashMap<>();
-        range.put("start_key", span.start().toHex());
-        range.put("end_key", span.end().toHex());
+    static Bytes rule(long id, List<Kind> kinds) {
+        List<Map<String, Object>> ranges = new ArrayList<>();
+        for (Kind kind : kinds) {
+            KeySpan span = of(id, kind);
+            Map<String, Object> range = new LinkedHashMap<>();
+            range.put("start_key", span.start().toHex());
+            range.put("end_key", span.end().toHex());
+            ranges.add(range);
+        }
         Map<String, Object> label = new LinkedHashMap<>();
         label.put("key", "id");
         label.put("value", Long.toString(id));
@@ -115,7 +123,7 @@ final class KeyspaceBounds {
         rule.put("index", 0);
         rule.put("labels", List.of(label));
         rule.put("rule_type", "key-range");
-        rule.put("data", List.of(range));
+        rule.put("data", ranges);
         return JsonTree.encode(rule);
     }
 }

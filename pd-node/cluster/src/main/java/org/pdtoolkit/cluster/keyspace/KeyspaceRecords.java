@@ -83,7 +83,8 @@ public final class KeyspaceRecords implements RecordReader {
      * Returns the key-value pairs to store for one keyspace, including its region label rule, keyed
      * by path.
      */
-    private static Map<String, Bytes> stored(KeyspaceMeta keyspace, KeyspaceBounds.Kind kind) {
+    private static Map<String, Bytes> stored(
+            KeyspaceMeta keyspace, List<KeyspaceBounds.Kind> kinds) {
         long id = keyspace.getId();
         return Map.of(
                 KeyPath.keyspaceMetaPath(id),
@@ -91,7 +92,7 @@ public final class KeyspaceRecords implements RecordReader {
                 KeyPath.KEYSPACE_IDS + keyspace.getName(),
                 Bytes.utf8(Long.toString(id)),
                 KeyspaceBounds.rulePath(id),
-                KeyspaceBounds.rule(id, kind));
+                KeyspaceBounds.rule(id, kinds));
     }
 
     /**
@@ -101,7 +102,8 @@ public final class KeyspaceRecords implements RecordReader {
     static KeyspaceMeta create(KeyspaceMeta created, Records records, Change.Writes writes) {
         MetaServiceGroups groups = MetaServiceGroups.of(records);
         KeyspaceMeta keyspace = groups.assigned(created, writes);
-        stored(keyspace, KeyspaceSettings.of(records).kind()).forEach(writes::put);
+        stored(keyspace, List.of(KeyspaceBounds.Kind.RAW, KeyspaceBounds.Kind.TXN))
+                .forEach(writes::put);
         return groups.withAddresses(keyspace);
     }
 
@@ -119,7 +121,7 @@ public final class KeyspaceRecords implements RecordReader {
             missing.putAll(
                     stored(
                             enabled(KeyspaceRules.DEFAULT_ID, KeyspaceRules.DEFAULT_NAME, config),
-                            settings.kind()));
+                            List.of(settings.kind())));
         }
         if (records.get(KeyPath.KEYSPACE_ALLOC_ID) == null) {
             // A restore can add its safety margin only to a stored value.

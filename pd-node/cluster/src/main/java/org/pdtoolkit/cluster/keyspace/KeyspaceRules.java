@@ -18,7 +18,7 @@ final class KeyspaceRules {
     static final String DEFAULT_NAME = "DEFAULT";
     static final long DEFAULT_ID = 0;
 
-    private static final Pattern NAME = Pattern.compile("[-A-Za-z0-9_]{1,20}");
+    private static final Pattern NAME = Pattern.compile("[-A-Za-z0-9_]{1,255}");
 
     /**
      * Maximum size of a keyspace record, which must fit into one gRPC response. Equals the default

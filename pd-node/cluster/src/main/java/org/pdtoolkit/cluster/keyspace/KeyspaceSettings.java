@@ -12,7 +12,7 @@ import org.pdtoolkit.placement.Records;
  * @param waits whether a new keyspace is enabled only after regions are split at its boundaries
  * @param timeoutMillis how long to wait for the split
  * @param intervalMillis how often to check for the split
- * @param kind whether the keyspace's txn or raw key range is split
+ * @param kind whether the default keyspace's txn or raw key range is split
  * @param preAlloc names of the keyspaces that a new PD leader creates if they do not exist
  */
 record KeyspaceSettings(

@@ -25,7 +25,7 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
 /**
- * Creates and changes keyspaces. Each keyspace has a region label rule over its key range, so that
+ * Creates and changes keyspaces. Each keyspace has a region label rule over its key ranges, so that
  * no region spans two keyspaces. {@link #create} may wait until regions are split at the
  * boundaries.
  *
@@ -163,8 +163,7 @@ public final class Keyspaces {
     private void pollSplit(
             long id, KeyspaceSettings rules, long leftMillis, CompletableFuture<Boolean> split) {
         try {
-            boolean done =
-                    KeyspaceBounds.isSplit(cluster.regions(), KeyspaceBounds.of(id, rules.kind()));
+            boolean done = KeyspaceBounds.isSplit(cluster.regions(), id);
             if (done || leftMillis <= 0) {
                 split.complete(done);
             } else {
@@ -279,18 +278,6 @@ public final class Keyspaces {
                                     Bytes.wrap(after.toByteArray()))
                             .returning(groups.withAddresses(after));
                 });
-    }
-
-    /** Returns whether regions have been split at the boundaries of a keyspace. */
-    public boolean isSplit(KeyspaceMeta keyspace) {
-        String kind = keyspace.getConfigMap().get(KeyspaceDirectory.BOUND_TYPE);
-        return KeyspaceBounds.isSplit(
-                cluster.regions(),
-                KeyspaceBounds.of(
-                        keyspace.getId(),
-                        kind == null
-                                ? KeyspaceSettings.of(cluster.records()).kind()
-                                : KeyspaceBounds.Kind.named(kind)));
     }
 
     /** Returns all meta-service groups, sorted by id. */

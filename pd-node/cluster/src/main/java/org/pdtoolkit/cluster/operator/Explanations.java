@@ -19,6 +19,7 @@ import org.pdtoolkit.schedule.rule.LabelPurpose;
 import org.pdtoolkit.schedule.scheduler.Diagnosis;
 import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.store.Priority;
+import org.pdtoolkit.schedule.store.RefusedStores;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreAssessment.State;
@@ -150,15 +151,20 @@ public final class Explanations {
 
     private static List<Finding> explainStore(Scheduling state, long id) {
         Store store = state.cluster().stores().get(id);
+        List<Finding> refused =
+                state.refusedStores().get(id).map(Explanations::finding).stream().toList();
+        if (store == null && !refused.isEmpty()) {
+            return refused;
+        }
         if (store == null) {
             throw new ApiException(RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
         }
         ReasonText texts = new ReasonText(state);
-        Set<Finding> findings =
-                new LinkedHashSet<>(
-                        store.removing()
-                                ? new DrainDiagnosis(state, store).findings()
-                                : new RepairDiagnosis(state).halts());
+        Set<Finding> findings = new LinkedHashSet<>(refused);
+        findings.addAll(
+                store.removing()
+                        ? new DrainDiagnosis(state, store).findings()
+                        : new RepairDiagnosis(state).halts());
         if (!store.removing()) {
             findings.addAll(new RepairDiagnosis(state).disabledSchedulers());
         }
@@ -193,6 +199,15 @@ public final class Explanations {
             }
         }
         return List.copyOf(findings);
+    }
+
+    private static Finding finding(RefusedStores.Refusal refusal) {
+        return Finding.of(
+                        "registration",
+                        Finding.Cause.STORE_REFUSED,
+                        "PD refuses " + refusal.store() + ": " + refusal.reason())
+                .onStore(refusal.storeId())
+                .blocks(refusal.nextStep());
     }
 
     private static String exclusion(StoreFilter.Role role) {

@@ -51,7 +51,8 @@ public record Finding(
         TARGET_UNHEARD,
         PREFERRED_STORE,
         STORE_UNREGISTERED,
-        NO_MERGE;
+        NO_MERGE,
+        STORE_REFUSED;
 
         /** Returns the name in the HTTP API, such as {@code no-quorum}. */
         public String text() {

@@ -17,6 +17,7 @@ import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.units.PdRelease;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.JsonTree;
 
@@ -139,7 +140,16 @@ public final class ConfigDocument {
         boolean unset =
                 value == null
                         || (row.equals(ScheduleRows.SCHEDULERS_V2) && List.of().equals(value));
-        return unset ? row.defaultJson() : value;
+        return unset ? defaultJson(row) : value;
+    }
+
+    private Object defaultJson(Row<?> row) {
+        boolean off =
+                row.equals(ScheduleRows.SPLIT_SCATTER_SCHEDULE_LIMIT)
+                        && PdRelease.parse(get(ServerRows.CLUSTER_VERSION))
+                                .filter(release -> release.has(PdRelease.Trait.SPLIT_SCATTER_OFF))
+                                .isPresent();
+        return off ? 0L : row.defaultJson();
     }
 
     /** Returns whether a value is stored for the setting, even an invalid one. */
@@ -260,7 +270,7 @@ public final class ConfigDocument {
         Settings settings = Settings.DEFAULTS;
         for (Setting setting : Setting.values()) {
             Row<?> row = ConfigTable.row(setting.path());
-            if (isSet(row)) {
+            if (isSet(row) || !Objects.equals(defaultJson(row), row.defaultJson())) {
                 settings = settings.with(setting, get(row));
             }
         }

@@ -155,7 +155,9 @@ public final class ScheduleRows {
                     Setting.SPLIT_SCATTER_SCHEDULE_LIMIT,
                     UINT64,
                     NON_NEGATIVE,
-                    "Maximum number of concurrent operators that scatter regions after a split.");
+                    "Maximum number of concurrent operators that scatter regions after a split."
+                            + " While the cluster version is 8.5.7 or a later 8.x, the"
+                            + " default is 0.");
     public static final Row<Long> HOT_REGION_CACHE_HITS_THRESHOLD =
             ROWS.add(
                     Setting.HOT_REGION_CACHE_HITS_THRESHOLD,

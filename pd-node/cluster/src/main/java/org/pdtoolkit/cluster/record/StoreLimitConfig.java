@@ -60,7 +60,8 @@ public final class StoreLimitConfig {
         return Objects.requireNonNullElse(config.storeLimit(store.id()), engineDefault(store));
     }
 
-    private StoreLimit engineDefault(StoreInfo store) {
+    /** Returns the default limit of a store that is Up. */
+    public StoreLimit engineDefault(StoreInfo store) {
         return store.label("engine").equals("tiflash") ? TIFLASH : defaultLimit;
     }
 

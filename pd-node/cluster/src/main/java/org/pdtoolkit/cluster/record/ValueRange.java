@@ -30,7 +30,7 @@ public record ValueRange(
     private static final int STRING_CHARS_MAX = 4_096;
     private static final int LABELS_MAX = RuleLimits.LABELS_MAX;
     private static final int SHOWN_CHARS_MAX = 100;
-    private static final Pattern KEYSPACE_NAME = Pattern.compile("[-A-Za-z0-9_]{1,20}");
+    private static final Pattern KEYSPACE_NAME = Pattern.compile("[-A-Za-z0-9_]{1,255}");
     private static final Pattern MODE = Pattern.compile("(?i)majority|dr[-_]auto[-_]sync");
     private static final String LABEL = "letters, digits and the characters - _ . /";
 
@@ -64,7 +64,7 @@ public record ValueRange(
             list("a list of labels whose key and value are made of " + LABEL, ValueRange::isLabel);
     static final ValueRange KEYSPACE_NAMES =
             list(
-                    "a list of names with 1 to 20 letters, digits, - and _",
+                    "a list of names with 1 to 255 letters, digits, - and _",
                     name -> name instanceof String text && KEYSPACE_NAME.matcher(text).matches());
     static final ValueRange SCHEDULER_LIST =
             list("a list of schedulers of the types " + schedulerTypes(), ValueRange::isScheduler);

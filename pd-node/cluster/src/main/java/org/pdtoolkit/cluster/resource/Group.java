@@ -140,24 +140,27 @@ final class Group {
      * @param statistics whether to include consumption statistics
      */
     synchronized ResourceGroup message(boolean statistics) {
-        return message(settings, statistics);
+        ResourceGroup.Builder message = withState(settings, statistics);
+        if (hasRuSettings(settings) && limit(settings).fillRate() == 0) {
+            // Report the fill rate in effect: a configured rate of 0 is replaced with a default
+            // on the first token request.
+            message.getRUSettingsBuilder()
+                    .getRUBuilder()
+                    .getSettingsBuilder()
+                    .setFillRate((long) tokens.limit().fillRate());
+        }
+        return message.build();
     }
 
-    private ResourceGroup message(ResourceGroup shown, boolean statistics) {
+    private ResourceGroup.Builder withState(ResourceGroup shown, boolean statistics) {
         ResourceGroup.Builder message = shown.toBuilder();
         if (hasRuSettings(shown)) {
-            TokenBucket.Builder bucket = message.getRUSettingsBuilder().getRUBuilder();
-            bucket.setTokens(tokens.tokens());
-            if (bucket.getSettings().getFillRate() == 0) {
-                // Report the fill rate in effect: a configured rate of 0 is replaced with a default
-                // on the first token request.
-                bucket.getSettingsBuilder().setFillRate((long) tokens.limit().fillRate());
-            }
+            message.getRUSettingsBuilder().getRUBuilder().setTokens(tokens.tokens());
         }
         if (statistics) {
             message.setRUStats(consumption);
         }
-        return message.build();
+        return message;
     }
 
     /** Returns whether the group has RU settings. A group without them is granted no tokens. */
@@ -167,7 +170,7 @@ final class Group {
 
     /** Returns the message to persist when the group's settings change to {@code next}. */
     synchronized ResourceGroup record(ResourceGroup next) {
-        return message(next, true);
+        return withState(next, true).build();
     }
 
     /**

@@ -169,13 +169,15 @@ public final class MaintenanceRequests {
 
     private static boolean permits(Begin request, OutageVerdict verdict) {
         return verdict == null
-                || verdict.problems().stream()
-                        .filter(
-                                problem ->
-                                        !request.allowAsync()
-                                                || !(problem.is(Cause.DR_LAST_VOTER)
-                                                        || problem.is(Cause.DR_SWITCHING)))
-                        .allMatch(problem -> request.accepted().stream().anyMatch(problem::is));
+                || (request.allowAsync() ? onceAsync(verdict) : verdict)
+                        .problems().stream()
+                                .allMatch(
+                                        problem ->
+                                                request.accepted().stream().anyMatch(problem::is));
+    }
+
+    private static OutageVerdict onceAsync(OutageVerdict verdict) {
+        return verdict.allowingAsync().accepting(Cause.DR_SWITCHING);
     }
 
     private CompletableFuture<Outcome> record(Begin request, OutageVerdict verdict) {
@@ -225,13 +227,7 @@ public final class MaintenanceRequests {
                                 null,
                                 statuses(after, request.stores()),
                                 renewed,
-                                warnings(
-                                        after,
-                                        holdsAsync
-                                                ? verdict.accepting(Cause.DR_LAST_VOTER)
-                                                        .accepting(Cause.DR_SWITCHING)
-                                                : verdict,
-                                        notes)));
+                                warnings(after, holdsAsync ? onceAsync(verdict) : verdict, notes)));
     }
 
     private static List<String> warnings(

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigDocument.StoreLimit;
@@ -44,12 +43,6 @@ public final class StoreChanges {
 
     private final PdScheduling cluster;
     private final StoreDirectory stores;
-
-    /**
-     * The limit that each Offline store had before its removal began. The limit is restored if the
-     * removal is cancelled.
-     */
-    private final Map<Long, StoreLimit> limitsBefore = new ConcurrentHashMap<>();
 
     public StoreChanges(PdScheduling cluster, StoreDirectory stores) {
         this.cluster = cluster;
@@ -103,23 +96,25 @@ public final class StoreChanges {
             checkRemainingStores(state, id);
         }
         StoreLimit before = limitOf(store);
-        if (!offline) {
-            limitsBefore.put(id, before);
-        }
         Store removing =
                 store.toBuilder()
                         .setState(StoreState.Offline)
                         .setNodeState(NodeState.Removing)
                         .setPhysicallyDestroyed(destroyed)
                         .build();
-        return save(removing, new StoreLimit(before.addPeer(), StoreLimitConfig.UNLIMITED));
+        Change.Writes writes =
+                save(removing, new StoreLimit(before.addPeer(), StoreLimitConfig.UNLIMITED));
+        if (!offline) {
+            LimitsBeforeRemoval.put(id, before, writes);
+        }
+        return writes.returning(null);
     }
 
     /**
      * Persists a store's metadata. Also rewrites the stored configuration, but only if its store
      * limit entries change.
      */
-    private Change<Void> save(Store store, StoreLimit limit) {
+    private Change.Writes save(Store store, StoreLimit limit) {
         ConfigDocument config = ConfigDocument.of(cluster.records());
         StoreLimitConfig limits = new StoreLimitConfig(config);
         long id = store.getId();
@@ -131,8 +126,7 @@ public final class StoreChanges {
                         .toList();
         return configWrites(
                         config, limits.with(all, one -> one.id() == id ? limit : limits.of(one)))
-                .put(KeyPath.storePath(id), Bytes.wrap(store.toByteArray()))
-                .returning(null);
+                .put(KeyPath.storePath(id), Bytes.wrap(store.toByteArray()));
     }
 
     private StoreLimit limitOf(Store store) {
@@ -198,10 +192,26 @@ public final class StoreChanges {
         if (store.getState() == StoreState.Up) {
             return Change.none(null);
         }
-        StoreLimit before = limitsBefore.remove(id);
-        return save(
-                store.toBuilder().setState(StoreState.Up).setNodeState(NodeState.Serving).build(),
-                before == null ? limitOf(store) : before);
+        Store serving =
+                store.toBuilder().setState(StoreState.Up).setNodeState(NodeState.Serving).build();
+        Change.Writes writes =
+                save(
+                        serving,
+                        LimitsBeforeRemoval.get(cluster.records(), id)
+                                .orElseGet(() -> withDefaultRemoveRate(store)));
+        LimitsBeforeRemoval.delete(cluster.records(), id, writes);
+        return writes.returning(null);
+    }
+
+    /** Returns an Offline store's limit, with the default in place of the rate that was lifted. */
+    private StoreLimit withDefaultRemoveRate(Store store) {
+        StoreLimit now = limitOf(store);
+        StoreLimit usual =
+                new StoreLimitConfig(ConfigDocument.of(cluster.records()))
+                        .engineDefault(StoreRecords.info(store));
+        return now.removePeer() == StoreLimitConfig.UNLIMITED
+                ? new StoreLimit(now.addPeer(), usual.removePeer())
+                : now;
     }
 
     /**
@@ -237,7 +247,7 @@ public final class StoreChanges {
     private Change<Void> labelled(Scheduling state, Store store, List<StoreLabel> labels) {
         Store changed = store.toBuilder().clearLabels().addAllLabels(labels).build();
         StoreRegistration.checkLabels(changed, state.cluster().settings());
-        return save(changed, limitOf(store));
+        return save(changed, limitOf(store)).returning(null);
     }
 
     /** Deletes a label; fails if the store does not have it. */

@@ -15,6 +15,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.recovery.UnregisteredStores;
 import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
+import org.pdtoolkit.schedule.store.RefusedStores;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 import org.pdtoolkit.wire.metapb.Store;
@@ -68,6 +69,11 @@ public final class StoreQueries {
     /** Returns the stores that exist but have no record, sorted by id. */
     public CompletableFuture<List<UnregisteredStores.Entry>> unregistered() {
         return cluster.query(state -> state.recovery().unregistered().list());
+    }
+
+    /** Returns the stores that PD has refused recently, sorted by id. */
+    public CompletableFuture<List<RefusedStores.Entry>> refused() {
+        return cluster.query(state -> state.refusedStores().list());
     }
 
     private StoreStatus status(Cluster state, Store meta) {

@@ -44,12 +44,17 @@ public final class StoreRecords implements RecordReader {
 
     @Override
     public List<String> paths() {
-        return List.of(KeyPath.STORES, KeyPath.STORE_WEIGHTS, KeyPath.DOWN_STORES);
+        return List.of(
+                KeyPath.STORES,
+                KeyPath.STORE_WEIGHTS,
+                KeyPath.DOWN_STORES,
+                KeyPath.LIMITS_BEFORE_REMOVAL);
     }
 
     /** Adds deletes for a store's record and weights to {@code writes}. */
     static Change.Writes delete(Change.Writes writes, Records records, long storeId) {
         RecoveredRecords.markDeleted(records, storeId, writes);
+        LimitsBeforeRemoval.delete(records, storeId, writes);
         return writes.delete(KeyPath.storePath(storeId))
                 .delete(KeyPath.storeWeightPath(storeId, true))
                 .delete(KeyPath.storeWeightPath(storeId, false));

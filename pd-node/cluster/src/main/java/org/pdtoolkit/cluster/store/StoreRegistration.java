@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
@@ -16,6 +17,7 @@ import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.store.RefusedStores.Refusal;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
@@ -54,7 +56,41 @@ public final class StoreRegistration {
      * @param store the store in the request, or null if the request has none
      */
     public CompletableFuture<Void> register(Store store) {
-        return cluster.change(state -> decide(store));
+        return cluster.change(
+                state -> {
+                    try {
+                        return decide(store);
+                    } catch (ApiException refused) {
+                        if (store != null) {
+                            state.refusedStores().onRefused(describe(store, refused));
+                        }
+                        throw refused;
+                    }
+                });
+    }
+
+    private Refusal describe(Store store, ApiException refused) {
+        boolean address =
+                refused.row() == ClusterErrors.STORE_ADDRESS_TAKEN
+                        || refused.row() == ClusterErrors.STORE_PEER_ADDRESS_TAKEN;
+        return address
+                ? StoreRefusals.ofAddress(
+                        store, stores.get(store.getId()), addressHolder(store).orElseThrow())
+                : StoreRefusals.of(store, refused);
+    }
+
+    /** Records the call of a store that names the cluster id {@code requested}, not {@code own}. */
+    public void onOtherCluster(long storeId, String address, long own, long requested) {
+        // The query fails only if this member is not the leader.
+        CompletableFuture<Void> unused =
+                cluster.query(
+                        state -> {
+                            state.refusedStores()
+                                    .onRefused(
+                                            StoreRefusals.ofCluster(
+                                                    storeId, address, own, requested));
+                            return null;
+                        });
     }
 
     private Change<Void> decide(Store store) {
@@ -85,6 +121,7 @@ public final class StoreRegistration {
         return writes.put(path, Bytes.wrap(kept.toByteArray()))
                 .then(
                         state -> {
+                            state.refusedStores().onRegistered(kept.getId());
                             if (first) {
                                 state.cluster().stores().get(kept.getId()).markNew();
                             }
@@ -122,28 +159,31 @@ public final class StoreRegistration {
      * its peer address, so both must be unique.
      */
     private void checkAddresses(Store store) {
-        for (Store other : stores.all()) {
-            if (other.getId() == store.getId()
-                    || StoreDirectory.removed(other)
-                    || other.getPhysicallyDestroyed()) {
-                continue;
-            }
-            if (has(other, store.getAddress())) {
-                throw taken(ClusterErrors.STORE_ADDRESS_TAKEN, store, other);
-            }
-            if (!store.getPeerAddress().isEmpty() && has(other, store.getPeerAddress())) {
-                throw taken(ClusterErrors.STORE_PEER_ADDRESS_TAKEN, store, other);
-            }
+        Store other = addressHolder(store).orElse(null);
+        if (other != null) {
+            ErrorRow row =
+                    has(other, store.getAddress())
+                            ? ClusterErrors.STORE_ADDRESS_TAKEN
+                            : ClusterErrors.STORE_PEER_ADDRESS_TAKEN;
+            throw new ApiException(row, GoText.of(store), GoText.of(other));
         }
+    }
+
+    private Optional<Store> addressHolder(Store store) {
+        return stores.all().stream()
+                .filter(other -> other.getId() != store.getId())
+                .filter(other -> !StoreDirectory.removed(other) && !other.getPhysicallyDestroyed())
+                .filter(
+                        other ->
+                                has(other, store.getAddress())
+                                        || (!store.getPeerAddress().isEmpty()
+                                                && has(other, store.getPeerAddress())))
+                .findFirst();
     }
 
     private static boolean has(Store store, String address) {
         return address.equals(store.getAddress())
                 || (!store.getPeerAddress().isEmpty() && address.equals(store.getPeerAddress()));
-    }
-
-    private static ApiException taken(ErrorRow row, Store store, Store by) {
-        return new ApiException(row, GoText.of(store), GoText.of(by));
     }
 
     /**

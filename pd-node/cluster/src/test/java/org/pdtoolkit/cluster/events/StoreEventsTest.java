@@ -1,6 +1,7 @@
 package org.pdtoolkit.cluster.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import org.pdtoolkit.cluster.history.EventKind;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.store.Maintenance;
 import org.pdtoolkit.schedule.store.NodeState;
+import org.pdtoolkit.schedule.store.RefusedStores;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 
@@ -114,5 +116,57 @@ class StoreEventsTest {
         pd.cluster.stores().get(1).markNew();
         pd.run(3);
         assertEquals(List.of("store 1 joined at tikv1"), pd.texts(EventKind.STORE));
+    }
+
+    private void refuse(long id, String reason) {
+        pd.scheduling
+                .refusedStores()
+                .onRefused(
+                        new RefusedStores.Refusal(
+                                id, "tikv", RefusedStores.Cause.ADDRESS, reason, "step"));
+    }
+
+    @Test
+    void aStoreThatKeepsTryingIsRecordedOnceAndForgottenAfterItStops() {
+        for (int attempt = 0; attempt < 100; attempt++) {
+            refuse(1, "taken");
+            pd.run(15);
+        }
+        assertEquals(List.of("store 1 at tikv was refused: taken"), pd.texts(EventKind.STORE));
+        assertEquals(
+                1, pd.log.stream().filter(line -> line.startsWith("WARN store refused")).count());
+
+        pd.run(600);
+        assertEquals(List.of(), pd.scheduling.refusedStores().list());
+    }
+
+    @Test
+    void aFloodOfRefusalsIsBounded() {
+        for (long id = 1; id <= 10_000; id++) {
+            refuse(id, "x".repeat(10_000));
+        }
+        pd.run(11);
+
+        assertEquals(256, pd.scheduling.refusedStores().list().size());
+        assertEquals(101, pd.texts(EventKind.STORE).size());
+        assertTrue(pd.log.stream().allMatch(line -> line.length() < 1_000));
+    }
+
+    @Test
+    void aLabelThatARestartOverwritesIsRecorded() {
+        Store store = pd.cluster.stores().get(1);
+        store.info(StoreInfo.of(1, "tikv1", Map.of("zone", "z2", "rack", "a")));
+        pd.run(1);
+        Map<String, String> labels = Map.of("zone", "z1", "rack", "a", "host", "h");
+        store.info(
+                new StoreInfo(
+                        1, "tikv1", "", "", "", "", "", labels, NodeState.SERVING, false, 9, 0));
+        pd.run(1);
+
+        assertTrue(
+                pd.texts(EventKind.STORE)
+                        .get(1)
+                        .startsWith("store 1 replaced zone=z2 with zone=z1 at its restart"),
+                pd.texts(EventKind.STORE)::toString);
     }
 }

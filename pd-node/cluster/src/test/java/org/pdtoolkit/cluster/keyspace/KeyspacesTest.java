@@ -153,6 +153,8 @@ class KeyspacesTest {
         assertEquals(
                 "{\"id\":\"keyspaces/1\",\"index\":0,\"labels\":[{\"key\":\"id\",\"value\":\"1\"}],"
                         + "\"rule_type\":\"key-range\",\"data\":[{\"start_key\":"
+                        + "\"7200000100000000fb\",\"end_key\":\"7200000200000000fb\"},"
+                        + "{\"start_key\":"
                         + "\"7800000100000000fb\",\"end_key\":\"7800000200000000fb\"}]}",
                 text("region_label/keyspaces/1"));
     }
@@ -165,7 +167,13 @@ class KeyspacesTest {
                         .map(Bytes::toHex)
                         .toList();
         assertEquals(
-                List.of("7800000000000000fb", "7800000100000000fb", "7800000200000000fb"), keys);
+                List.of(
+                        "7200000100000000fb",
+                        "7200000200000000fb",
+                        "7800000000000000fb",
+                        "7800000100000000fb",
+                        "7800000200000000fb"),
+                keys);
     }
 
     @Test
@@ -187,8 +195,16 @@ class KeyspacesTest {
         assertEquals(2, create("next").getId());
     }
 
+    @Test
+    void aNameMayHave255Characters() {
+        assertEquals(255, create("n".repeat(255)).getName().length());
+        assertTrue(
+                refusal(() -> keyspaces.create(OptionalLong.empty(), "n".repeat(256), Map.of()))
+                        .startsWith("illegal keyspace name"));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"", "a b", "DEFAULT", "123456789012345678901", "a/b", "ü"})
+    @ValueSource(strings = {"", "a b", "DEFAULT", "a/b", "ü"})
     void invalidNamesAreRejected(String name) {
         assertTrue(
                 refusal(() -> keyspaces.create(OptionalLong.empty(), name, Map.of()))
@@ -300,10 +316,10 @@ class KeyspacesTest {
                 keyspaces.create(OptionalLong.empty(), "shop", Map.of());
         assertFalse(created.isDone());
         assertEquals(KeyspaceState.DISABLED, directory.named("shop").orElseThrow().getState());
-        assertFalse(keyspaces.isSplit(directory.named("shop").orElseThrow()));
+        assertFalse(KeyspaceBounds.isSplit(cluster.regions(), 1));
         splitAtFirstKeyspace();
         assertEquals(KeyspaceState.ENABLED, created.get().getState());
-        assertTrue(keyspaces.isSplit(directory.named("shop").orElseThrow()));
+        assertTrue(KeyspaceBounds.isSplit(cluster.regions(), 1));
     }
 
     @ParameterizedTest
@@ -333,7 +349,9 @@ class KeyspacesTest {
     }
 
     private void splitAtFirstKeyspace() {
-        cluster.submitHeartbeat(region(1, "", "7800000100000000fb"));
+        cluster.submitHeartbeat(region(4, "", "7200000100000000fb"));
+        cluster.submitHeartbeat(region(5, "7200000100000000fb", "7200000200000000fb"));
+        cluster.submitHeartbeat(region(1, "7200000200000000fb", "7800000100000000fb"));
         cluster.submitHeartbeat(region(2, "7800000100000000fb", "7800000200000000fb"));
         cluster.submitHeartbeat(region(3, "7800000200000000fb", ""));
     }

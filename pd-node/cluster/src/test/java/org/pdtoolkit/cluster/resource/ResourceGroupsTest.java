@@ -400,4 +400,15 @@ class ResourceGroupsTest {
                         + refusal,
                 assertThrows(ApiException.class, () -> groups.add(id, wrong)).getMessage());
     }
+
+    @Test
+    void aRateOfZeroSurvivesAChangeOfLeader() {
+        groups.add(SHOP, shop(1_000)).join();
+        groups.modify(SHOP, shop(0)).join();
+        groups = new ResourceGroups(kv, () -> now);
+        lead("a");
+
+        assertEquals(
+                0, groups.get(SHOP, false).getRUSettings().getRU().getSettings().getFillRate());
+    }
 }

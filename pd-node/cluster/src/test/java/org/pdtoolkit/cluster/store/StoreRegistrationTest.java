@@ -7,19 +7,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.cluster.operator.Explanations;
+import org.pdtoolkit.cluster.operator.Finding;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.record.ReplicationRows;
+import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.cluster.record.StoreVersion;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.store.NodeState;
+import org.pdtoolkit.schedule.store.RefusedStores;
 import org.pdtoolkit.schedule.store.StoreLimits;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.metapb.Store;
@@ -150,5 +155,61 @@ class StoreRegistrationTest {
                 "key matching the label was not found in the PD, store label key: disk ",
                 refusal(store(1, "8.5.0", "zone=z1", "host=h1", "disk=ssd")));
         put(store(1, "8.5.0", "zone=z1", "host=h1", "engine=tiflash"));
+    }
+
+    private List<String> refused() {
+        return cluster.scheduling.refusedStores().list().stream()
+                .map(RefusedStores.Entry::refusal)
+                .map(refusal -> refusal.store() + ": " + refusal.cause().text())
+                .toList();
+    }
+
+    @Test
+    void aRefusalIsListedAndExplainedUntilTheStoreRegisters() {
+        put(store(1, "8.5.0"));
+        put(store(2, "8.5.0"));
+        refusal(store(1, "8.5.0").setAddress("host2:1"));
+        refusal(store(3, "7.5.0"));
+        refusal(store(4, "8.5.0", "engine=other"));
+        registration.onOtherCluster(2, "10.0.0.9", 7, 8);
+
+        assertEquals(
+                List.of(
+                        "store 1 at host2:1: address",
+                        "store 2 of another cluster at 10.0.0.9: cluster",
+                        "store 3 at host3:1: version",
+                        "store 4 at host4:1: labels"),
+                refused());
+        Explanations explanations = new Explanations(cluster);
+        Finding address = explanations.ofStore(1).join().get(0);
+        assertTrue(address.blocking() && address.nextStep().contains("registered address host1:1"));
+        assertEquals(Finding.Cause.STORE_REFUSED, explanations.ofStore(3).join().get(0).cause());
+        assertTrue(
+                explanations.ofStore(2).join().stream()
+                        .noneMatch(found -> found.cause() == Finding.Cause.STORE_REFUSED));
+
+        put(store(1, "8.5.0"));
+        put(store(3, "8.5.0"));
+        assertEquals(2, refused().size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8.5.6, 4", "8.5.7, 0", "8.5.12, 0", "9.0.0, 4"})
+    void splitScatterFollowsTheClusterVersionUnlessItIsSet(String version, long expected) {
+        put(store(1, version));
+        ConfigDocument config = ConfigDocument.of(cluster.records());
+
+        assertEquals(expected, config.get(ScheduleRows.SPLIT_SCATTER_SCHEDULE_LIMIT));
+        assertEquals(
+                expected,
+                cluster.scheduling
+                        .cluster()
+                        .settings()
+                        .count(Setting.SPLIT_SCATTER_SCHEDULE_LIMIT));
+        assertEquals(
+                4,
+                config.with(ScheduleRows.SPLIT_SCATTER_SCHEDULE_LIMIT, 4L)
+                        .settings()
+                        .count(Setting.SPLIT_SCATTER_SCHEDULE_LIMIT));
     }
 }

@@ -1,18 +1,23 @@
 package org.pdtoolkit.cluster.store;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument.StoreLimit;
 import org.pdtoolkit.cluster.record.ConfigRecords;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.scheduler.Schedulers;
 import org.pdtoolkit.wire.metapb.Store;
 
@@ -65,5 +70,30 @@ class StoreRemovalTest {
         }
         changes.remove(1, false).join();
         assertFalse(cluster.scheduling.cluster().stores().get(1).up());
+    }
+
+    @Test
+    void aLaterLeaderThatCancelsARemovalRestoresTheLimit() {
+        changes.setLimit(1, new StoreChanges.NewLimit(0.5, 2e7)).join();
+        Set<String> paths = Set.copyOf(cluster.records().paths());
+        changes.remove(1, false).join();
+        changes.remove(1, false).join();
+
+        StoreChanges later = new StoreChanges(cluster, stores);
+        later.cancelRemoval(1).join();
+
+        assertEquals(new StoreLimit(0.5, 2e7), later.limits(false).get(1L));
+        assertEquals(paths, Set.copyOf(cluster.records().paths()));
+    }
+
+    @Test
+    void withoutARecordOfTheLimitACancelledRemovalRestoresTheDefault() {
+        changes.setLimit(1, new StoreChanges.NewLimit(7.0, 8.0)).join();
+        changes.remove(1, false).join();
+        cluster.with(KeyPath.limitBeforeRemovalPath(1), Bytes.utf8("junk"));
+
+        changes.cancelRemoval(1).join();
+
+        assertEquals(new StoreLimit(7, 15), changes.limits(false).get(1L));
     }
 }

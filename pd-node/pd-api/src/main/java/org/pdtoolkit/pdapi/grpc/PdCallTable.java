@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pdtoolkit.cluster.region.RegionResponses;
 import org.pdtoolkit.net.port.RawBytesMarshaller;
@@ -60,14 +61,24 @@ public final class PdCallTable {
         return addUnary(method, access, UnaryCall.ofMessages(admission, method, access, handler));
     }
 
-    /** Like {@link #unaryAsync}, for a handler that reads {@link CallSource#address}. */
+    /**
+     * Like {@link #unaryAsync}, for handlers that read {@link CallSource#address}.
+     *
+     * @param observer sees each request before the preconditions are checked
+     */
     public <Q extends Message, A extends Message> PdCallTable unaryWithSource(
             MethodDescriptor<Q, A> method,
             Access access,
+            Consumer<Q> observer,
             Function<Q, ? extends CompletionStage<A>> handler) {
         UnaryCall<Q, A> unary = UnaryCall.ofMessages(admission, method, access, handler);
+        ServerCalls.UnaryMethod<Q, A> observed =
+                (request, client) -> {
+                    observer.accept(request);
+                    unary.invoke(request, client);
+                };
         return addWithAccess(
-                method, access, CallSource.recorded(ServerCalls.asyncUnaryCall(unary)));
+                method, access, CallSource.recorded(ServerCalls.asyncUnaryCall(observed)));
     }
 
     /**

@@ -324,7 +324,7 @@ class DataCallsTest {
     }
 
     @Test
-    void keyspacesAreFoundByIdBeforeTheyAreByName() {
+    void keyspacesAreFoundBeforeTheirRegionsAreSplit() {
         cluster.with(KeyPath.CONFIG, Bytes.utf8("{\"keyspace\":{\"wait-region-split\":false}}"));
         keyspaces.create(OptionalLong.empty(), "shop", Map.of("a", "b")).join();
         String shop =
@@ -339,8 +339,10 @@ class DataCallsTest {
         String missing =
                 "header { error { type: ENTRY_NOT_FOUND message:"
                         + " \"[PD:keyspace:ErrKeyspaceNotFound]keyspace does not exist\" } }";
-        // The keyspace's regions have not been split yet.
-        assertEquals(missing, port.call(KeyspaceGrpc.getLoadKeyspaceMethod(), "name: 'shop'"));
+        assertEquals(
+                "keyspace { " + shop + " }",
+                port.call(KeyspaceGrpc.getLoadKeyspaceMethod(), "name: 'shop'"));
+        assertEquals(missing, port.call(KeyspaceGrpc.getLoadKeyspaceMethod(), "name: 'other'"));
         assertEquals(missing, port.call(KeyspaceGrpc.getLoadKeyspaceByIDMethod(), "id: 2"));
         assertTrue(
                 port.call(KeyspaceGrpc.getUpdateKeyspaceStateMethod(), "id: 1 state: DISABLED")

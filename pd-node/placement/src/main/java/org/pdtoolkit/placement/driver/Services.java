@@ -28,6 +28,7 @@ import org.pdtoolkit.placement.id.IdPool;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.placement.tso.ClusterTime;
 import org.pdtoolkit.placement.tso.Suffix;
+import org.pdtoolkit.placement.tso.TimestampFloor;
 import org.pdtoolkit.placement.tso.TimestampWindow;
 
 /**
@@ -75,18 +76,17 @@ final class Services {
             Consumer<ServingTerm> publish) {
         this.clusterId = clusterId;
         KeyPath keys = new KeyPath(clusterId);
-        clusterTime =
-                new ClusterTime(
-                        kv,
-                        time,
-                        keys.timestamp(),
-                        config.tsoSaveIntervalMillis() * NANOS_PER_MILLI);
+        long saveIntervalNanos = config.tsoSaveIntervalMillis() * NANOS_PER_MILLI;
+        clusterTime = new ClusterTime(kv, time, keys.timestamp(), saveIntervalNanos);
+        TimestampFloor floor =
+                new TimestampFloor(kv.local(), keys, time, clusterTime, saveIntervalNanos, events);
         timestamps =
                 new TimestampWindow(
                         kv,
                         time,
                         clusterTime,
                         keys.timestamp(),
+                        floor::nanos,
                         Suffix.NONE,
                         config,
                         events,

@@ -221,6 +221,9 @@ public final class KeyPath {
     /** Path prefix of the stores that are down. The value is the stored last heartbeat. */
     public static final String DOWN_STORES = "store_down/";
 
+    /** Path prefix of the add-peer and remove-peer rates that Offline stores had before. */
+    public static final String LIMITS_BEFORE_REMOVAL = "store_limit_before_removal/";
+
     /** The audit and rate limit settings, as JSON. */
     public static final String SERVICE_MIDDLEWARE = "service_middleware";
 
@@ -268,6 +271,11 @@ public final class KeyPath {
     /** Returns the path of a store below {@link #DOWN_STORES}. */
     public static String downStorePath(long storeId) {
         return DOWN_STORES + padded(storeId);
+    }
+
+    /** Returns the path of a store below {@link #LIMITS_BEFORE_REMOVAL}. */
+    public static String limitBeforeRemovalPath(long storeId) {
+        return LIMITS_BEFORE_REMOVAL + padded(storeId);
     }
 
     /** Returns the path of a store's maintenance record. */

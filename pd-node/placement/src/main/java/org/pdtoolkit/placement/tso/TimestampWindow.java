@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyValue;
@@ -56,6 +57,7 @@ public final class TimestampWindow implements LeaderService {
     private final EventSink events;
     private final BiConsumer<LeaderTerm, StepDownReason> resign;
     private final Bytes timestampKey;
+    private final LongUnaryOperator floor;
     private final Suffix suffix;
     private final long saveIntervalNanos;
     private final long updateIntervalNanos;
@@ -99,6 +101,7 @@ public final class TimestampWindow implements LeaderService {
     private record SyncRequest(long timestamp, CompletableFuture<Long> answer) {}
 
     /**
+     * @param floor maps the persisted upper bound, or 0, to the time that a new leader starts above
      * @param suffix the low bits of the timestamps
      * @param resign callback that steps down if a new upper bound can no longer be persisted
      */
@@ -107,6 +110,7 @@ public final class TimestampWindow implements LeaderService {
             TimeSource time,
             ClusterTime clusterTime,
             Bytes timestampKey,
+            LongUnaryOperator floor,
             Suffix suffix,
             PlacementConfig config,
             EventSink events,
@@ -115,6 +119,7 @@ public final class TimestampWindow implements LeaderService {
         this.time = time;
         this.clusterTime = clusterTime;
         this.timestampKey = timestampKey;
+        this.floor = floor;
         this.suffix = suffix;
         this.events = events;
         this.resign = resign;
@@ -143,7 +148,7 @@ public final class TimestampWindow implements LeaderService {
     @Override
     public Bytes firstValue(KeyValue saved) {
         return validationError(saved) == null
-                ? Bytes.ofLong(startNanos(savedNanos(saved)) + saveIntervalNanos)
+                ? Bytes.ofLong(startNanos(floor.applyAsLong(savedNanos(saved))) + saveIntervalNanos)
                 : null;
     }
 
@@ -177,7 +182,7 @@ public final class TimestampWindow implements LeaderService {
             done.accept(refusal);
             return;
         }
-        long startNanos = startNanos(savedNanos(saved));
+        long startNanos = startNanos(floor.applyAsLong(savedNanos(saved)));
         long newEndNanos = startNanos + saveIntervalNanos;
         LeaderTerm mine = term;
         save(

@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Op;
@@ -15,6 +19,7 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.StepDownReason;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
 import org.pdtoolkit.placement.sim.World;
@@ -288,6 +293,73 @@ class TimestampsTest {
         assertTrue(
                 cluster.node(2).events.stream()
                         .anyMatch(PlacementEvent.ClockBehind.class::isInstance));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "deleted, gc/safe_point,                     %x",
+        "deleted, raft/min_resolved_ts,              %x",
+        "deleted, raft/external_timestamp,           %x",
+        "deleted, keyspaces/gc_safe_point/00000007,  '{\"keyspace_id\":7,\"safe_point\":%d}'",
+        "kept,    gc/safe_point,                     %x",
+        "kept,    /tidb/store/gcworker/saved_safe_point, %d"
+    })
+    void aNewLeaderStartsAboveEveryStoredTimestamp(String bound, String path, String format) {
+        SimCluster cluster = SimCluster.serving();
+        long stored = cluster.node(1).wall() + 3 * HOUR_MILLIS;
+        failOver(
+                cluster, bound.equals("deleted"), path, format.formatted(Timestamps.of(stored, 0)));
+
+        assertTrue(physical(cluster.node(2)) > stored);
+        assertTrue(
+                cluster.node(2).events.stream()
+                        .anyMatch(PlacementEvent.BoundReplaced.class::isInstance));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "raft/min_resolved_ts,             ffffffffffffffff",
+        "gc/safe_point,                    junk",
+        "keyspaces/gc_safe_point/00000007, '{\"safe_point\":999999999999999999}'"
+    })
+    void valuesThatAreNoEvidenceDoNotMoveTheTimestamps(String path, String value) {
+        SimCluster cluster = SimCluster.serving();
+        failOver(cluster, false, path, value);
+
+        assertTrue(physical(cluster.node(2)) < cluster.node(2).wall() + 5_000);
+    }
+
+    @Test
+    void aDeletedBoundDoesNotTakeTimestampsBackToTheClock() {
+        SimCluster cluster = SimCluster.serving();
+        long ahead = Timestamps.of(cluster.node(1).wall() + 3 * HOUR_MILLIS, 0);
+        CompletableFuture<?> reset = cluster.node(1).driver().resetTimestamp(ahead, Long.MAX_VALUE);
+        cluster.await(reset::isDone);
+        cluster.run(5 * SECOND);
+        long last = physical(cluster.node(1));
+        failOver(cluster, true, "gc/safe_point", "0");
+
+        assertTrue(physical(cluster.node(2)) > last);
+    }
+
+    /** Stores a value in a bootstrapped cluster, and makes member 2 the leader. */
+    private static void failOver(
+            SimCluster cluster, boolean deleteBound, String path, String value) {
+        KeyPath keys = cluster.keys();
+        cluster.node(1).crash();
+        List<Op> writes = new ArrayList<>();
+        writes.add(Op.Put.of(keys.cluster(), Bytes.utf8("cluster")));
+        writes.add(
+                Op.Put.of(
+                        path.startsWith("/") ? Bytes.utf8(path) : keys.of(path),
+                        Bytes.utf8(value)));
+        if (deleteBound) {
+            writes.add(Op.Delete.of(keys.timestamp()));
+        }
+        writes.forEach(cluster.store::apply);
+        cluster.run(1_100 * MILLI);
+        cluster.raft.elect(cluster.node(2));
+        cluster.await(cluster.node(2)::serving);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.outage;
 
+import java.util.List;
 import java.util.Locale;
 
 /** The reasons why stores must not stop. */
@@ -25,6 +26,9 @@ public enum Cause {
     DR_LAST_VOTER(
             "%1$s would accept no writes: dr-auto-sync waits for both sites, and one would "
                     + "lose its last voter"),
+    DR_WOULD_SWITCH(
+            "%1$s would stall: without %2$s, dr-auto-sync takes the whole site for lost, and cuts"
+                    + " off its other stores"),
     DR_WAITING("%1$s would accept no writes: dr-auto-sync waits for a voter on %2$s"),
     DR_SWITCHING("%1$s would accept no writes until the stores have changed to async"),
     DR_CUT_OFF("%1$s would lose the quorum: dr-auto-sync has stopped replicating to %2$s"),
@@ -32,6 +36,9 @@ public enum Cause {
     UNKNOWN_OPERATOR("%1$s cannot be checked: a running operator has an unknown kind of step"),
     NOT_REPORTED("%1$s cannot be checked: no heartbeat since the PD leader was elected"),
     KEY_RANGE_HOLE("%1$s cannot be checked: PD knows no region there");
+
+    /** The causes that a planned change to async removes. */
+    public static final List<Cause> NEEDING_ASYNC = List.of(DR_LAST_VOTER, DR_WOULD_SWITCH);
 
     private final String format;
 

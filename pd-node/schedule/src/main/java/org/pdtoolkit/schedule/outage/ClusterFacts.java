@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.pdtoolkit.schedule.operator.AddLearner;
 import org.pdtoolkit.schedule.operator.Hazards;
 import org.pdtoolkit.schedule.operator.Step;
@@ -13,6 +14,7 @@ import org.pdtoolkit.schedule.operator.SwitchWitnesses;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.replication.SiteReplication;
+import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.StoreAssessment;
 
 /** The inputs of the checks other than the regions: stores and running operators. Immutable. */
@@ -22,6 +24,7 @@ public final class ClusterFacts {
     private final Map<Long, List<Step>> steps;
     private final Set<Long> unknownOperators;
     private final SiteReplication replication;
+    private final List<Rule> rules;
 
     /**
      * Creates the facts.
@@ -33,14 +36,16 @@ public final class ClusterFacts {
             Collection<StoreHealth> stores,
             Map<Long, List<Step>> steps,
             Set<Long> unknownOperators) {
-        this(stores, steps, unknownOperators, SiteReplication.MAJORITY);
+        this(stores, steps, unknownOperators, SiteReplication.MAJORITY, List.of());
     }
 
     private ClusterFacts(
             Collection<StoreHealth> stores,
             Map<Long, List<Step>> steps,
             Set<Long> unknownOperators,
-            SiteReplication replication) {
+            SiteReplication replication,
+            Collection<Rule> rules) {
+        this.rules = List.copyOf(rules);
         this.replication = replication;
         this.stores = List.copyOf(stores);
         this.steps = new HashMap<>(steps);
@@ -48,9 +53,22 @@ public final class ClusterFacts {
         stores.forEach(store -> byId.put(store.id(), store));
     }
 
-    /** Returns these facts under another replication mode than majority. */
-    public ClusterFacts with(SiteReplication mode) {
-        return new ClusterFacts(stores, steps, unknownOperators, mode);
+    /**
+     * Returns these facts under a replication mode.
+     *
+     * @param placement supplies the placement rules, which only dr-auto-sync needs
+     */
+    public ClusterFacts with(SiteReplication mode, Supplier<Collection<Rule>> placement) {
+        return new ClusterFacts(
+                stores,
+                steps,
+                unknownOperators,
+                mode,
+                mode.enabled() ? placement.get() : List.of());
+    }
+
+    List<Rule> rules() {
+        return rules;
     }
 
     SiteReplication replication() {

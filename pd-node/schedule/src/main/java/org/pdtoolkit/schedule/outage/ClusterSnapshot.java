@@ -60,7 +60,9 @@ public final class ClusterSnapshot {
             List<Step> all = operator.steps();
             steps.put(operator.regionId(), all.subList(operator.currentStep(), all.size()));
         }
-        facts = new ClusterFacts(stores, steps, Set.of()).with(cluster.replication());
+        facts =
+                new ClusterFacts(stores, steps, Set.of())
+                        .with(cluster.replication(), cluster.rules()::all);
         regions = cluster.regions().snapshot();
         locationLabels = cluster.settings().strings(Setting.LOCATION_LABELS);
     }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.StringJoiner;
@@ -44,6 +45,7 @@ public final class OutageCheck extends RegionSink {
     private final Map<Cause, Tally> tallies = new EnumMap<>(Cause.class);
     private final Set<Long> unconfirmed = new HashSet<>();
     private final Set<Long> unregistered = new HashSet<>();
+    private final Optional<SiteReaction> reaction;
     private long affected;
     private boolean needsAsync;
     private BiConsumer<Cause, Region> listener = (cause, region) -> {};
@@ -63,6 +65,17 @@ public final class OutageCheck extends RegionSink {
                 tally(Cause.NO_SUCH_STORE).stores.add(store);
             }
         }
+        reaction = SiteReaction.of(facts, this.stopping);
+        needsAsync = reaction.filter(found -> found.cause() == Cause.DR_WOULD_SWITCH).isPresent();
+        if (facts.replication().enabled() && !stopping.isEmpty()) {
+            // The state machine also counts the stores that have no peers.
+            SiteReaction.storesOf(facts, facts.replication().zones().dr()).stream()
+                    .filter(store -> store.assessment().voteObstacle() == null)
+                    .filter(store -> store.silentMillis() > heardWithinMillis)
+                    .map(StoreHealth::id)
+                    .filter(id -> !this.stopping.contains(id))
+                    .forEach(unconfirmed::add);
+        }
     }
 
     /** Sets the listener for every region with a problem. The verdict has only examples. */
@@ -73,6 +86,10 @@ public final class OutageCheck extends RegionSink {
     /** Returns the verdict. Call this after the last region. */
     public OutageVerdict verdict() {
         long regions = finish();
+        if (tallies.containsKey(Cause.DR_LAST_VOTER)) {
+            // Both have the same remedy, and older clients know only this one.
+            tallies.remove(Cause.DR_WOULD_SWITCH);
+        }
         List<OutageVerdict.Problem> problems = new ArrayList<>();
         tallies.forEach(
                 (cause, tally) ->
@@ -248,6 +265,10 @@ public final class OutageCheck extends RegionSink {
                         .forEach(i -> tally(Cause.DR_WAITING).stores.add(peers.store(i).id()));
             }
             return;
+        }
+        if (reaction.isPresent() && mode.needsBothSites()) {
+            record(reaction.get().cause(), region, all.get(0), null);
+            tally(reaction.get().cause()).stores.addAll(reaction.get().stores());
         }
     }
 

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
  *     that the caller asked for. They may have failed without PD noticing yet
  * @param drState the state of dr-auto-sync; empty in majority mode, or if the server does not check
  *     it
- * @param needsAsync whether the stop takes the last voter of a site, so that writes continue only
- *     in state async
+ * @param needsAsync whether the stop takes the last voter of a site or makes PD leave sync, so that
+ *     writes continue only in state async
  * @param warnings facts that do not prevent the stop
  */
 public record OutageVerdict(
@@ -94,6 +94,15 @@ public record OutageVerdict(
         List<Problem> others = problems.stream().filter(problem -> !problem.is(cause)).toList();
         return new OutageVerdict(
                 stores, regions, affected, others, unconfirmed, drState, needsAsync, warnings);
+    }
+
+    /** Returns this verdict without the problems that a planned change to async removes. */
+    public OutageVerdict allowingAsync() {
+        OutageVerdict rest = this;
+        for (Cause cause : Cause.NEEDING_ASYNC) {
+            rest = rest.accepting(cause);
+        }
+        return rest;
     }
 
     /** Returns this verdict after all unconfirmed stores have sent a heartbeat. */

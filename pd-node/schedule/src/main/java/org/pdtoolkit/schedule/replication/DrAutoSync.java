@@ -101,6 +101,14 @@ public final class DrAutoSync {
     }
 
     /**
+     * Returns whether PD leaves {@code SYNC}, and so cuts off the DR zone, at this availability.
+     */
+    public static boolean leavesSync(DrAvailability outlook, DrZones places) {
+        DrStatus sync = new DrStatus(DrState.SYNC, 0, 0, List.of());
+        return next(sync, outlook, places, id -> true, () -> false, 0).isPresent();
+    }
+
+    /**
      * Returns the transition that a maintenance asks for, which needs no heartbeats as evidence. It
      * skips {@code ASYNC_WAIT}, in which TiKV waits for the DR zone but sends it nothing.
      */

@@ -3,9 +3,13 @@ package org.pdtoolkit.schedule.replication;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
  * The availability of the two zones, derived from store states and placement rules.
@@ -20,15 +24,22 @@ public record DrAvailability(boolean bothVote, boolean majority, List<Long> prim
     }
 
     /** The stores of one zone. */
-    private record Zone(List<Store> up, List<Store> down) {
+    private record Zone(List<StoreInfo> up, List<StoreInfo> down) {
         /**
          * Returns how many of the placement rule's voters are guaranteed to be on live stores of
          * this zone, assuming the worst-case placement.
          */
         int votersUp(Rule rule) {
-            int mayHold = (int) up.stream().filter(rule::allows).count();
-            int lost = (int) down.stream().filter(rule::allows).count();
+            int mayHold = allowed(up, rule);
+            int lost = allowed(down, rule);
             return Math.min(Math.max(rule.count() - lost, 0), mayHold);
+        }
+
+        private static int allowed(List<StoreInfo> stores, Rule rule) {
+            return (int)
+                    stores.stream()
+                            .filter(store -> LabelConstraint.allMatch(store, rule.constraints()))
+                            .count();
         }
     }
 
@@ -38,8 +49,10 @@ public record DrAvailability(boolean bothVote, boolean majority, List<Long> prim
      * guessing it could cause a wrong DR state transition.
      */
     public static boolean known(Collection<Store> stores, DrZones places, long now) {
-        return Stream.of(places.primary(), places.dr())
-                .flatMap(zone -> zoneStores(stores, places, zone, now).up().stream())
+        List<String> zones = List.of(places.primary(), places.dr());
+        return stores.stream()
+                .filter(store -> !store.removed() && !isDown(store, places, now))
+                .filter(store -> zones.contains(store.info().label(places.label())))
                 .allMatch(store -> store.hasHeartbeatInTerm() || !store.inherited());
     }
 
@@ -51,8 +64,23 @@ public record DrAvailability(boolean bothVote, boolean majority, List<Long> prim
      */
     public static DrAvailability of(
             Collection<Store> stores, Collection<Rule> rules, DrZones places, long now) {
-        Zone primary = zoneStores(stores, places, places.primary(), now);
-        Zone dr = zoneStores(stores, places, places.dr(), now);
+        Set<Long> down =
+                stores.stream()
+                        .filter(store -> isDown(store, places, now))
+                        .map(Store::id)
+                        .collect(Collectors.toSet());
+        return assuming(down, stores.stream().map(Store::info).toList(), rules, places);
+    }
+
+    private static boolean isDown(Store store, DrZones places, long now) {
+        return store.silentMillis(now) >= places.waitStoreMillis();
+    }
+
+    /** Computes the availability if exactly the stores in {@code down} are down. */
+    public static DrAvailability assuming(
+            Set<Long> down, Collection<StoreInfo> stores, Collection<Rule> rules, DrZones places) {
+        Zone primary = zoneStores(stores, places, places.primary(), down);
+        Zone dr = zoneStores(stores, places, places.dr(), down);
         boolean primaryVotes = false;
         boolean drVotes = false;
         int voters = 0;
@@ -73,16 +101,15 @@ public record DrAvailability(boolean bothVote, boolean majority, List<Long> prim
         return new DrAvailability(
                 primaryVotes && drVotes,
                 up * 2 > voters,
-                primary.up().stream().map(Store::id).sorted(Long::compareUnsigned).toList());
+                primary.up().stream().map(StoreInfo::id).sorted(Long::compareUnsigned).toList());
     }
 
     private static Zone zoneStores(
-            Collection<Store> stores, DrZones places, String value, long now) {
+            Collection<StoreInfo> stores, DrZones places, String value, Set<Long> down) {
         Zone place = new Zone(new ArrayList<>(), new ArrayList<>());
-        for (Store store : stores) {
-            if (!store.removed() && store.info().label(places.label()).equals(value)) {
-                boolean down = store.silentMillis(now) >= places.waitStoreMillis();
-                (down ? place.down() : place.up()).add(store);
+        for (StoreInfo store : stores) {
+            if (store.state() != NodeState.REMOVED && store.label(places.label()).equals(value)) {
+                (down.contains(store.id()) ? place.down() : place.up()).add(store);
             }
         }
         return place;

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +20,12 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.MaintenanceTracker;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.replication.DrState;
+import org.pdtoolkit.schedule.replication.DrStatus;
+import org.pdtoolkit.schedule.replication.DrZones;
+import org.pdtoolkit.schedule.replication.SiteReplication;
+import org.pdtoolkit.schedule.rule.LabelConstraint;
+import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
@@ -199,5 +207,52 @@ class OutageCheckTest {
         cluster.stores().get(2).heartbeat(StoreStats.NONE, cluster.now());
 
         assertEquals(List.of(3L), snapshot().okToStop(List.of(1L), 2_000).unconfirmed());
+    }
+
+    /** East has the stores 31 to 33 and three voters; west has 34 to 38 and two. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    SYNC         | 34       | ''              | false
+                    SYNC         | 31 34    | ''              | false
+                    SYNC         | 34 35    | dr_would_switch | true
+                    SYNC         | 31 34 35 | dr_would_switch | true
+                    SYNC         | 34 38    | dr_would_switch | true
+                    SYNC_RECOVER | 34 35    | dr_would_switch | true
+                    ASYNC        | 34 35    | ''              | true
+                    SYNC         | 34 36    | dr_last_voter   | true
+                    """)
+    void aStopThatMakesDrAutoSyncCutOffASiteNeedsAsync(
+            DrState state, String stores, String causes, boolean needsAsync) {
+        for (long id = 31; id <= 38; id++) {
+            Fixture.store(cluster, id, Map.of("site", id <= 33 ? "east" : "west"));
+        }
+        Rule east =
+                Rule.of("pd", "default", Rule.Role.VOTER, 3)
+                        .withConstraints(LabelConstraint.in("site", "east"));
+        Rule west =
+                Rule.of("pd", "west", Rule.Role.FOLLOWER, 2)
+                        .withConstraints(LabelConstraint.in("site", "west"));
+        cluster.rules(cluster.rules().with(Map.of(east.key(), east, west.key(), west), Map.of()));
+        cluster.replication(
+                new SiteReplication(
+                        true,
+                        new DrZones("site", "east", "west", 60_000, 0),
+                        new DrStatus(state, 1, 0, List.of()),
+                        Set.of()));
+        cluster.regions().put(Fixture.region(100, "", "m", "32*,31,33,34,36"));
+        cluster.regions().put(Fixture.region(101, "m", "", "33*,31,32,35,37"));
+
+        OutageVerdict verdict =
+                snapshot().okToStop(Stream.of(stores.split(" ")).map(Long::valueOf).toList());
+
+        assertEquals(
+                causes,
+                verdict.problems().stream()
+                        .map(OutageVerdict.Problem::cause)
+                        .collect(Collectors.joining(" ")));
+        assertEquals(needsAsync, verdict.needsAsync());
     }
 }

@@ -1,6 +1,8 @@
 package org.pdtoolkit.schedule.sim;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -428,6 +430,39 @@ final class OutageSimulation {
     /** Returns whether every region would commit now without these stores. */
     boolean commitsWithout(Set<Long> stopped) {
         return world.regions.keySet().stream().allMatch(id -> commits(id, stopped));
+    }
+
+    /**
+     * Stops the stores one by one, and keeps them down beyond {@code wait-store-timeout} and {@code
+     * max-store-down-time}. Returns whether every region commits throughout.
+     */
+    boolean commitsWhileStopped(Set<Long> stopping) {
+        Deque<Long> running = new ArrayDeque<>(new TreeSet<>(stopping));
+        boolean fromLast = random.nextBoolean();
+        for (int i = 0; i < 90 + 15 * stopping.size(); i++) {
+            if (i % 15 == 0 && !running.isEmpty()) {
+                world.dead.putIfAbsent(
+                        fromLast ? running.removeLast() : running.removeFirst(), now);
+            }
+            step();
+            if (!commitsWithout(stopping)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns two stores of the second site, and perhaps one of the first. */
+    Set<Long> chooseRacks() {
+        List<Long> west = new ArrayList<>(zone(TwoSites.WEST));
+        Set<Long> chosen = new TreeSet<>();
+        while (chosen.size() < 2 && !west.isEmpty()) {
+            chosen.add(west.remove(random.nextInt(west.size())));
+        }
+        if (random.nextBoolean()) {
+            chosen.add(zone(TwoSites.EAST).iterator().next());
+        }
+        return chosen;
     }
 
     /** Lets the running operators continue for a random time, as while an administrator types. */

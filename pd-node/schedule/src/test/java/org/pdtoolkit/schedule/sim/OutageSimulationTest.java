@@ -77,9 +77,11 @@ class OutageSimulationTest {
             Set<Long> stores = cluster.chooseStores();
             OutageVerdict verdict = cluster.ask(stores, true);
             verdict.problems().forEach(problem -> counts.merge(problem.cause(), 1, Integer::sum));
-            if (!verdict.safe() && verdict.accepting(Cause.DR_LAST_VOTER).safe()) {
+            if (!verdict.safe() && verdict.allowingAsync().safe()) {
                 assertTrue(
-                        cluster.hasOperators() || !cluster.commitsWithout(stores),
+                        verdict.has(Cause.DR_WOULD_SWITCH)
+                                || cluster.hasOperators()
+                                || !cluster.commitsWithout(stores),
                         "a wrong no at seed " + seed + ": " + verdict);
                 cluster.allowAsync(stores);
                 verdict = cluster.ask(stores, true);
@@ -98,6 +100,31 @@ class OutageSimulationTest {
                 counts::toString);
         assertTrue(
                 counts.keySet().containsAll(List.of("dr_waiting", "dr_switching", "dr_cut_off")),
+                counts::toString);
+    }
+
+    @Test
+    void withTwoSitesAnApprovedStopSurvivesPdsReaction() {
+        Map<String, Integer> counts = new TreeMap<>();
+        for (long seed = 0; seed < SEEDS; seed++) {
+            OutageSimulation cluster = new OutageSimulation(seed, true);
+            Set<Long> stores = seed % 2 == 0 ? cluster.chooseRacks() : cluster.chooseStores();
+            OutageVerdict verdict = cluster.ask(stores, true);
+            if (verdict.safe() && verdict.drState().equals("sync") && !stores.isEmpty()) {
+                assertTrue(
+                        cluster.commitsWhileStopped(stores),
+                        "a wrong yes at seed " + seed + ": " + verdict);
+                counts.merge("yes", 1, Integer::sum);
+            } else if (!verdict.safe() && verdict.accepting(Cause.DR_WOULD_SWITCH).safe()) {
+                counts.merge(
+                        cluster.commitsWhileStopped(stores) ? "cautious no" : "no",
+                        1,
+                        Integer::sum);
+            }
+        }
+        System.out.println(SEEDS + " long stops with two sites: " + counts);
+        assertTrue(
+                counts.get("yes") > SEEDS / 10 && counts.getOrDefault("no", 0) > SEEDS / 200,
                 counts::toString);
     }
 

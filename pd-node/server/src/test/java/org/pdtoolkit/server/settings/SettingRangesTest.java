@@ -141,7 +141,7 @@ class SettingRangesTest {
                     /config {"max-store-down-time":"0s"}                      | from 1ms to
                     /config {"store-limit":{"01":{"add-peer":1}}}             | by store id
                     /config {"schedulers-v2":[{"type":"balance"}]}            | balance-region
-                    /config {"pre-alloc":["a b"]}                             | 1 to 20 letters
+                    /config {"pre-alloc":["a b"]}                             | 1 to 255 letters
                     /config?ttlSecond=9 {"schedule.max-snapshot-count":"x"}   | a whole number
                     /config?ttlSecond=9223372036854775807 {}                  | 0 to 9000000000
                     /config/label-property {"action":"set","type":"no"}       | reject-leader

@@ -214,7 +214,7 @@ final class MemberClient extends Client {
         census.pending(step);
         ask(
                 target,
-                step.kind(),
+                step,
                 () ->
                         switch (step.kind()) {
                             case PROMOTE -> target.runtime().members().promote(step.id());
@@ -228,7 +228,9 @@ final class MemberClient extends Client {
         return "http://moved" + ++names + ":2380";
     }
 
-    private void ask(Node target, Kind kind, Supplier<CompletableFuture<Changed>> request) {
+    private void ask(Node target, Step step, Supplier<CompletableFuture<Changed>> request) {
+        Kind kind = step.kind();
+        Member before = find(history.latest(), step.id());
         long known = history.latest().index();
         this.<Changed>call(
                 target,
@@ -239,12 +241,23 @@ final class MemberClient extends Client {
                         census.pending(null);
                     } else {
                         maybeDone |= unknown(kind, failure);
+                        if (!maybeDone && before != null) {
+                            checkUnchanged(before, kind);
+                        }
                         if (!maybeDone || kind == Kind.MOVE) {
                             census.pending(null);
                         }
                     }
                     scheduleNext();
                 });
+    }
+
+    /** Ignores the URLs, which an earlier move with an unknown outcome may still change. */
+    private void checkUnchanged(Member before, Kind refused) {
+        Member after = find(history.latest(), before.id());
+        world.check(
+                after != null && after.learner() == before.learner(),
+                () -> "a refused " + refused + " changed " + before + " to " + after);
     }
 
     private void done(Node target, Kind kind, long known, List<Member> members) {

@@ -65,6 +65,7 @@ final class ServerInvariants {
     private final Map<Integer, String> keyspaceIds = new HashMap<>();
 
     private final Set<Long> counterValues = new HashSet<>();
+    private final CancelledRemovals removals;
     private StoredState state = StoredState.EMPTY;
     private boolean newHistory;
 
@@ -72,6 +73,7 @@ final class ServerInvariants {
         this.world = world;
         this.model = model;
         gc = new GcInvariants(world);
+        removals = new CancelledRemovals(world);
     }
 
     /** Returns the latest state that any member has applied. */
@@ -97,6 +99,7 @@ final class ServerInvariants {
         KvMachine machine = node.runtime().machine();
         if (newHistory) {
             newHistory = false;
+            removals.forget();
             state = StoredState.read(node, machine.revision());
             tombstones.keySet().removeIf(id -> !isTombstone(id));
             counterValues.add(state.setting(COUNTER_SETTING));
@@ -108,6 +111,7 @@ final class ServerInvariants {
             long next = Math.max(before.revision() + 1, machine.compactRevision());
             state = StoredState.read(node, next);
             checkStores();
+            removals.check(before, state);
             checkKeyspaces(before);
             checkSettings(before);
             gc.check(before, state);

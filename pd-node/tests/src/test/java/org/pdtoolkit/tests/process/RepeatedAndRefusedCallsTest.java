@@ -57,7 +57,9 @@ class RepeatedAndRefusedCallsTest {
     void aMissingRegionIsEmptyForPdsClientAndAnErrorForOthers() {
         String found = send("GET", "region/id/9", "", "X-Caller-ID", "tidb");
 
-        assertEquals("200 {\"id\":0,\"start_key\":\"\",\"end_key\":\"\"}", found);
+        assertTrue(
+                found.startsWith("200 {\"id\":0,\"start_key\":\"\",\"end_key\":\"\",\"leader\":"),
+                found);
         assertTrue(send("GET", "region/id/9", "").startsWith("404 "));
         for (String tool : List.of("pdctl", "pd-ctl")) {
             assertTrue(send("GET", "region/id/9", "", "X-Caller-ID", tool).startsWith("404 "));

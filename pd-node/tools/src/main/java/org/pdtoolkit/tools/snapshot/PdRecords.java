@@ -35,6 +35,7 @@ final class PdRecords {
                         keys.of(KeyPath.AUDIT_LOG),
                         keys.of(KeyPath.STORE_MAINTENANCE),
                         keys.of(KeyPath.DOWN_STORES),
+                        keys.of(KeyPath.LIMITS_BEFORE_REMOVAL),
                         keys.of(KeyPath.MAINTENANCE_TASK),
                         keys.of(KeyPath.PD_SERVER_MAINTENANCE_TASK),
                         keys.of(KeyPath.KEYSPACE_ALLOC_ID),

@@ -92,6 +92,7 @@ record ToPdServer(Optional<PdRelease> target, Consumer<String> warnings)
         records.delete(keys.of(KeyPath.AUDIT_HEAD));
         records.deleteUnder(keys.of(KeyPath.AUDIT_LOG));
         records.deleteUnder(keys.of(KeyPath.DOWN_STORES));
+        records.deleteUnder(keys.of(KeyPath.LIMITS_BEFORE_REMOVAL));
         records.deleteUnder(keys.elections());
         records.delete(keys.recordFence());
         records.deleteUnder(keys.journal());

@@ -35,6 +35,7 @@ import org.pdtoolkit.schedule.store.StoreAssessment;
 public final class Outages {
     private static final String API = "/pd/api/v1/";
     private static final long POLL_MILLIS = 400;
+    private static final long FIRST_HEARTBEAT_POLL_MILLIS = 1_000;
 
     /** A split leaves a hole until both halves have reported, so a scan with holes is repeated. */
     private static final int HOLE_RETRIES = 2;
@@ -75,7 +76,8 @@ public final class Outages {
     /**
      * Returns whether the stores may stop together. PD cannot see that a store has failed since its
      * last heartbeat, so a safe verdict is returned only after each store that it relies on has
-     * sent a new one. That takes up to {@link StoreAssessment#LATE_MILLIS}.
+     * sent a new one. That takes up to {@link StoreAssessment#LATE_MILLIS}. A new PD leader gets
+     * the same time to receive the first heartbeats.
      *
      * @param accepted the causes that the user accepts; the verdict omits them
      * @throws CtlException with {@link ExitCode#NOT_FOUND} if a store does not exist
@@ -86,7 +88,7 @@ public final class Outages {
         }
         boolean announced = false;
         while (true) {
-            OutageVerdict verdict = okToStopNow(stores, accepted);
+            OutageVerdict verdict = afterFirstHeartbeats(stores, accepted);
             if (!verdict.safe() || verdict.unconfirmed().isEmpty()) {
                 return verdict;
             }
@@ -105,6 +107,21 @@ public final class Outages {
             } while (firstStores != null
                     && awaited(verdict).stream()
                             .anyMatch(store -> store.assessment().voteObstacle() == null));
+        }
+    }
+
+    private OutageVerdict afterFirstHeartbeats(Collection<Long> stores, Cause... accepted) {
+        for (long paused = 0; ; paused += FIRST_HEARTBEAT_POLL_MILLIS) {
+            OutageVerdict verdict = okToStopNow(stores, accepted);
+            if (!verdict.undecided()
+                    || !(verdict.has(Cause.STORE_UNKNOWN) || verdict.has(Cause.NOT_REPORTED))
+                    || Math.max(paused, elapsedMillis()) >= StoreAssessment.LATE_MILLIS) {
+                return verdict;
+            }
+            if (paused == 0) {
+                progress.accept("the PD leader is new; waiting for the first heartbeats");
+            }
+            client.pause(FIRST_HEARTBEAT_POLL_MILLIS);
         }
     }
 
@@ -217,7 +234,7 @@ public final class Outages {
 
     private ClusterFacts facts() {
         return OperatorSteps.facts(health(leaving()), list("the operators", "operators"))
-                .with(ReplicationStatus.read(client).mode());
+                .with(ReplicationStatus.read(client).mode(), () -> RuleJson.read(client));
     }
 
     /** Returns the stores that are shutting down or that are about to be restarted. */

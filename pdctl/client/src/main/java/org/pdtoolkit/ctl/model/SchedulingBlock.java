@@ -99,10 +99,6 @@ public record SchedulingBlock(
                             Work.REGION_BALANCE),
                     Switch.limit(
                             "hot-region-schedule-limit", "4", "PD does not balance hot regions"),
-                    Switch.limit(
-                            "split-scatter-schedule-limit",
-                            "4",
-                            "PD does not scatter regions after a load-based split"),
                     Switch.limit("merge-schedule-limit", "8", "PD merges no regions"),
                     Switch.limit("max-merge-region-size", "54", "PD merges no regions"),
                     Switch.limit(

@@ -24,7 +24,10 @@ import org.pdtoolkit.schedule.store.StoreAssessment;
  * @param stores the stores, including tombstones, by id
  */
 public record StoreLiveness(
-        Map<Long, State> states, Map<Long, StoreStatus> stores, UnregisteredStores unregistered) {
+        Map<Long, State> states,
+        Map<Long, StoreStatus> stores,
+        UnregisteredStores unregistered,
+        List<RefusedStore> refused) {
 
     /** PD calls a store disconnected after this time without a heartbeat. */
     private static final long SILENT_MILLIS = Store.DISCONNECTED_MILLIS;
@@ -42,7 +45,7 @@ public record StoreLiveness(
     }
 
     public StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stores) {
-        this(states, stores, UnregisteredStores.of(null));
+        this(states, stores, UnregisteredStores.of(null), List.of());
     }
 
     /**
@@ -82,7 +85,8 @@ public record StoreLiveness(
             }
             states.put(store.id(), state);
         }
-        return new StoreLiveness(states, stores, UnregisteredStores.of(storeList));
+        return new StoreLiveness(
+                states, stores, UnregisteredStores.of(storeList), RefusedStore.list(storeList));
     }
 
     public StoreStatus get(long id) {
@@ -122,6 +126,13 @@ public record StoreLiveness(
     public boolean dead(long store) {
         State state = states.get(store);
         return state != State.LIVE && state != State.UNKNOWN;
+    }
+
+    /** Returns the stores that are silent only because PD refuses their registration. */
+    public List<Long> lockedOut() {
+        return in(State.SILENT).stream()
+                .filter(id -> refused.stream().anyMatch(store -> store.is(id)))
+                .toList();
     }
 
     /** Like {@link #dead}, but false for an unregistered store that sends heartbeats. */

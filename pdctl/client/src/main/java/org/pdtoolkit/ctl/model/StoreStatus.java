@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -25,6 +26,9 @@ import org.pdtoolkit.schedule.store.StoreInfo;
 public record StoreStatus(Object item) {
     /** The store list, including tombstones, on which regions may still have peers. */
     public static final String PATH = "/pd/api/v1/stores?state=0&state=1&state=2";
+
+    /** The labels that only the store itself sets. */
+    public static final Set<String> RESERVED_LABELS = Set.of("engine", "engine_role");
 
     /** Reads all stores, including tombstones, by id. */
     public static SortedMap<Long, StoreStatus> readAll(PdClient client) {

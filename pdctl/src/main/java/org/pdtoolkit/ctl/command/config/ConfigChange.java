@@ -10,13 +10,16 @@ import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.DependentValues;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.command.config.SettingValues.Setting;
+import org.pdtoolkit.ctl.model.LeaderRejection;
 import org.pdtoolkit.ctl.preview.Effect;
 
 /** {@code config set} and {@code config delete}. */
@@ -166,6 +169,17 @@ final class ConfigChange {
         body.put("label-key", call.argument(1));
         body.put("label-value", call.argument(2));
         WriteResults.post(call, CHANGE, ApiCommands.CONFIG + "/label-property", body);
+        if (action.equals("set")
+                && !Cancellation.orElse(() -> LeaderRejection.hasScheduler(call.client()), true)) {
+            call.session()
+                    .console()
+                    .note(
+                            "warning: "
+                                    + LeaderRejection.WITHOUT_SCHEDULER
+                                    + "; to move them, run: "
+                                    + new ShellCommands(call)
+                                            .pdctl("scheduler add", LeaderRejection.SCHEDULER));
+        }
     }
 
     private static void setVersion(Invocation call) {

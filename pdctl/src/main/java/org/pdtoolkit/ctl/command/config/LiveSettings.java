@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -28,9 +27,6 @@ final class LiveSettings {
     static final String LEADER_WEIGHT = "leader-weight";
     static final String REGION_WEIGHT = "region-weight";
     static final long KEYS_PER_MIB = 10_000;
-
-    /** The labels that TiFlash sets and the API cannot change. */
-    static final Set<String> RESERVED_LABELS = Set.of("engine", "engine_role");
 
     /** The endpoints of the sections. Unlike the whole configuration, the leader serves them. */
     private static final Map<String, String> SECTIONS =

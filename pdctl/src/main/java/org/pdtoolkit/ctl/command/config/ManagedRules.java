@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.preview.ClusterModel;
+import org.pdtoolkit.ctl.model.RuleJson;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -68,8 +68,7 @@ final class ManagedRules {
             } else {
                 while (parser.nextToken() == JsonToken.START_OBJECT) {
                     Rule rule =
-                            ClusterModel.ruleInput(Json.text(bundle, "group_id"), tree(parser))
-                                    .stored();
+                            RuleJson.input(Json.text(bundle, "group_id"), tree(parser)).stored();
                     rules.put(rule.key(), rule);
                 }
             }

@@ -16,7 +16,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
-import org.pdtoolkit.ctl.preview.ClusterModel;
+import org.pdtoolkit.ctl.model.RuleJson;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -207,7 +207,7 @@ final class PlacementChanges {
                     "set count to the number of replicas, or to 0 to delete the rule");
         } else {
             try {
-                edit(key, ClusterModel.ruleInput(group, fields));
+                edit(key, RuleJson.input(group, fields));
             } catch (RuleRefused e) {
                 file.mistake(entry, "invalid " + name(key) + ": " + reason(e), hint(e));
             }

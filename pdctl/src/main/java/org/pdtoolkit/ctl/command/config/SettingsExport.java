@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
@@ -124,7 +125,7 @@ final class SettingsExport implements View {
     private Map<String, Object> store(LiveSettings.Store store) {
         Map<String, Object> labels = new TreeMap<>();
         labels.putAll(store.labels());
-        labels.keySet().removeAll(LiveSettings.RESERVED_LABELS);
+        labels.keySet().removeAll(StoreStatus.RESERVED_LABELS);
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put(StoreChanges.ADDRESS, store.address());
         fields.put(StoreChanges.LABELS, labels);

@@ -13,6 +13,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.config.LiveSettings.Store;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
+import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.option.Setting;
 
 /** Validates the stores in a settings file, and plans the changes of labels, limits and weights. */
@@ -184,7 +185,7 @@ final class StoreChanges {
                 .forEach(
                         (key, value) -> {
                             if (!named.containsKey(key)
-                                    && !LiveSettings.RESERVED_LABELS.contains(key)
+                                    && !StoreStatus.RESERVED_LABELS.contains(key)
                                     && plan.prunes(labelName(store, key), value)) {
                                 edited.put(key, "");
                             }
@@ -221,7 +222,7 @@ final class StoreChanges {
     }
 
     private void checkLabel(String key, String value, Value source) {
-        if (LiveSettings.RESERVED_LABELS.contains(SettingValues.name(key))) {
+        if (StoreStatus.RESERVED_LABELS.contains(SettingValues.name(key))) {
             file.mistake(source, "only the store itself sets the label " + key, "remove the line");
         } else if (!key.matches(LABEL_KEY) || !value.matches(LABEL_VALUE)) {
             file.mistake(
@@ -234,7 +235,7 @@ final class StoreChanges {
     /** Requires the labels without which PD would reject the store, also when it restarts. */
     private void checkStrictly(Store store, Value source) {
         Set<String> keys = new TreeSet<>(labels(store, true).keySet());
-        keys.removeAll(LiveSettings.RESERVED_LABELS);
+        keys.removeAll(StoreStatus.RESERVED_LABELS);
         List<?> expected = (List<?>) settings.wanted(Setting.LOCATION_LABELS);
         if (!keys.equals(Set.copyOf(expected))) {
             plan.obstacle(

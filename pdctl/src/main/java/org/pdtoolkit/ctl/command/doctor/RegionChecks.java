@@ -53,7 +53,7 @@ final class RegionChecks {
         quorum = RegionQuorum.read(cluster.client(), stores);
         if (quorum.lost() > 0) {
             String failed = Words.stores(quorum.failedStores());
-            report.failed(
+            failedOrLost(
                     REGIONS,
                     "no quorum in "
                             + Words.count(quorum.lost(), "region")
@@ -65,8 +65,7 @@ final class RegionChecks {
                     "start "
                             + failed
                             + ". If the data there is lost for good, let recover lead you"
-                            + " through unsafe recovery",
-                    commands.pdctl("recover"));
+                            + " through unsafe recovery");
         } else if (quorum.settled()) {
             report.ok(REGIONS, "every region has a quorum of live voters");
         } else {
@@ -192,7 +191,7 @@ final class RegionChecks {
                             + ": PD does not list the regions that such a store leads");
             return;
         }
-        report.failed(
+        failedOrLost(
                 HOLES,
                 finding,
                 (silent.isEmpty()
@@ -200,8 +199,21 @@ final class RegionChecks {
                                 : "start "
                                         + Words.stores(silent)
                                         + ", which may hold the missing regions")
-                        + ". If a hole stays, its data may be lost; see what recover finds",
-                commands.pdctl("recover"));
+                        + ". If a hole stays, its data may be lost; see what recover finds");
+    }
+
+    /** Reports a failure that may mean lost data, unless PD itself keeps the stores out. */
+    private void failedOrLost(String check, String finding, String step) {
+        if (stores.lockedOut().isEmpty()) {
+            report.failed(check, finding, step, commands.pdctl("recover"));
+        } else {
+            report.failed(
+                    check,
+                    finding,
+                    "first remove the reason why PD refuses "
+                            + Words.stores(stores.lockedOut())
+                            + "; the data there is not lost");
+        }
     }
 
     /** Compares the id allocator with the stores, and with the regions that changed most often. */

@@ -9,6 +9,7 @@ import org.pdtoolkit.ctl.cli.ScaleOut;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.model.LeaderRejection;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.SchedulingPause;
 import org.pdtoolkit.ctl.model.StoreBalance;
@@ -177,6 +178,14 @@ final class SchedulingChecks {
     private void schedulers() {
         List<?> names = Json.items(cluster.cached("the schedulers", "schedulers"));
         SchedulingBlock.missingSchedulers(names).forEach(block -> warn(block, "add the scheduler"));
+        if (!names.contains(LeaderRejection.SCHEDULER)
+                && LeaderRejection.isSet(cluster.find("the settings", "config"))) {
+            report.warning(
+                    CHECK,
+                    LeaderRejection.WITHOUT_SCHEDULER,
+                    "add the scheduler",
+                    commands.pdctl("scheduler add", LeaderRejection.SCHEDULER));
+        }
         for (Object name : names) {
             if (name.toString().startsWith("shuffle-") || name.toString().startsWith("random-")) {
                 report.warning(

@@ -5,21 +5,18 @@ import java.util.LongSummaryStatistics;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
+import org.pdtoolkit.ctl.model.RuleJson;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreStatus;
-import org.pdtoolkit.ctl.preview.ClusterModel;
 import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.replication.DrState;
 import org.pdtoolkit.schedule.replication.SiteLayout;
 import org.pdtoolkit.schedule.replication.SiteReplication;
-import org.pdtoolkit.schedule.rule.Rule;
 
 /** Checks the set-up and the state of dr-auto-sync. Reports nothing in majority mode. */
 record SiteChecks(
@@ -36,7 +33,7 @@ record SiteChecks(
                 SiteLayout.problems(
                         mode,
                         stores.stores().values().stream().map(StoreStatus::info).toList(),
-                        rules());
+                        RuleJson.read(cluster.client()));
         for (String problem : problems) {
             report.warning(
                     CHECK,
@@ -56,15 +53,6 @@ record SiteChecks(
         }
         checkRegions(status);
         report.okIfSilent(CHECK, status.summary());
-    }
-
-    private List<Rule> rules() {
-        if (!ClusterConfig.placementRulesEnabled(cluster.replication())) {
-            return List.of(Rule.of("pd", "default", Rule.Role.VOTER, (int) cluster.maxReplicas()));
-        }
-        return Json.items(cluster.cached("the placement rules", "config/rules")).stream()
-                .map(rule -> ClusterModel.ruleInput("", rule).stored())
-                .toList();
     }
 
     private String nextStep(SiteReplication mode, boolean misconfigured) {

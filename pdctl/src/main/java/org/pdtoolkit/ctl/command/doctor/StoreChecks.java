@@ -8,6 +8,7 @@ import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.RefusedStore;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreLiveness.State;
 import org.pdtoolkit.ctl.model.UnregisteredStores;
@@ -44,6 +45,7 @@ final class StoreChecks {
      *     store cannot move its peers, and is not advised
      */
     void run(boolean regionsHaveQuorum) {
+        stores.refused().forEach(this::refused);
         report.attempt(STORES, this::unregistered);
         report.attempt(STORES, () -> heartbeats(regionsHaveQuorum));
         report.attempt(GC, this::gcHold);
@@ -53,6 +55,19 @@ final class StoreChecks {
                 report.attempt(SCALE_IN, () -> removal(id));
             }
         }
+    }
+
+    /**
+     * A refused store that the cluster does not need is only a warning: it may have been stopped.
+     */
+    private void refused(RefusedStore store) {
+        boolean needed = stores.lockedOut().stream().anyMatch(store::is);
+        report.add(
+                STORES,
+                needed ? Verdict.FAILED : Verdict.WARNING,
+                store.finding(),
+                store.nextStep(),
+                List.of());
     }
 
     private void unregistered() {
@@ -111,7 +126,9 @@ final class StoreChecks {
     }
 
     private void heartbeats(boolean regionsHaveQuorum) {
-        List<Long> silent = withoutPlannedStops(staying(State.SILENT), regionsHaveQuorum);
+        List<Long> stopped = new ArrayList<>(staying(State.SILENT));
+        stopped.removeAll(stores.lockedOut());
+        List<Long> silent = withoutPlannedStops(stopped, regionsHaveQuorum);
         int up = staying(State.LIVE).size();
         if (!silent.isEmpty()) {
             String finding =

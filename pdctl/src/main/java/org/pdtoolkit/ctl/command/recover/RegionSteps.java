@@ -12,6 +12,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.command.recover.Plan.Situation;
 import org.pdtoolkit.ctl.command.recover.Plan.State;
+import org.pdtoolkit.ctl.model.RefusedStore;
 import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreStatus;
@@ -64,7 +65,8 @@ record RegionSteps(
                 holes,
                 stores.in(StoreLiveness.State.SILENT),
                 List.copyOf(tombstones),
-                unregistered);
+                unregistered,
+                stores.lockedOut());
     }
 
     void addTo(Plan plan, ShellCommands shell) {
@@ -137,10 +139,16 @@ record RegionSteps(
         if (progress.state() == RecoveryProgress.State.FAILED) {
             plan.warn(progress.latest());
         }
+        List<Long> lockedOut = quorum.stores().lockedOut();
+        for (RefusedStore store : quorum.stores().refused()) {
+            plan.step(State.NEXT, store.finding() + ". To lose nothing, " + store.nextStep() + ".");
+        }
         List<String> stores = new ArrayList<>();
         for (long id : quorum.stores().in(StoreLiveness.State.SILENT)) {
             StoreStatus store = quorum.stores().get(id);
-            stores.add(store.name() + " at " + store.address());
+            if (!lockedOut.contains(id)) {
+                stores.add(store.name() + " at " + store.address());
+            }
         }
         if (!stores.isEmpty()) {
             plan.step(
@@ -157,7 +165,7 @@ record RegionSteps(
                             + " The command lists every store that is down, because the recovery"
                             + " waits for all others:",
                     shell.pdctl(UNSAFE, ids(verdict.remove(), ",")));
-        } else if (unregistered.connected().isEmpty()) {
+        } else if (unregistered.connected().isEmpty() && lockedOut.isEmpty()) {
             withheld(plan, shell);
         }
     }

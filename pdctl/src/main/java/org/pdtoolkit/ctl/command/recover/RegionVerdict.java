@@ -32,6 +32,7 @@ public record RegionVerdict(Action action, List<Long> remove) {
      * @param lost the number of regions without a quorum
      * @param holes the number of key ranges that no region covers
      * @param tombstones the removed stores that may still have peers
+     * @param lockedOut those of the silent stores that run, but whose registration PD refuses
      */
     public record Facts(
             RecoveryProgress.State progress,
@@ -40,7 +41,8 @@ public record RegionVerdict(Action action, List<Long> remove) {
             long holes,
             List<Long> silent,
             List<Long> tombstones,
-            UnregisteredStores unregistered) {}
+            UnregisteredStores unregistered,
+            List<Long> lockedOut) {}
 
     public static RegionVerdict decide(Facts facts) {
         Action action = action(facts);
@@ -76,6 +78,7 @@ public record RegionVerdict(Action action, List<Long> remove) {
      */
     private static boolean mayRemove(Facts facts) {
         return facts.settled()
+                && facts.lockedOut().isEmpty()
                 && facts.unregistered().connected().isEmpty()
                 && (facts.holes() == 0 || facts.unregistered().tracked());
     }

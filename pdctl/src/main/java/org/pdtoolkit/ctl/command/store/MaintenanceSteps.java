@@ -146,7 +146,7 @@ final class MaintenanceSteps {
         Cause[] accepted = StoreSelection.accepted(call);
         if (allowsAsync()) {
             accepted =
-                    Stream.concat(Stream.of(accepted), Stream.of(Cause.DR_LAST_VOTER))
+                    Stream.concat(Stream.of(accepted), Cause.NEEDING_ASYNC.stream())
                             .toArray(Cause[]::new);
         }
         OutageVerdict verdict =
@@ -154,7 +154,7 @@ final class MaintenanceSteps {
                         ? outages.okToStop(stores, accepted)
                         : outages.okToStopNow(stores, accepted);
         verdict.warnings().forEach(this::warn);
-        if (verdict.has(Cause.DR_LAST_VOTER) && !maintenance.isNative()) {
+        if (Cause.NEEDING_ASYNC.stream().anyMatch(verdict::has) && !maintenance.isNative()) {
             warn(
                     "this server cannot change to async on request; instead, run 'pdctl "
                             + "config set replication-mode majority', and set dr-auto-sync again "

@@ -123,6 +123,10 @@ final class OkToStopCommand {
                     "let PD change to async first: use 'pdctl store maintenance begin' or "
                             + "'pdctl store restart' with "
                             + MaintenanceSteps.ALLOW_ASYNC;
+            case DR_WOULD_SWITCH ->
+                    "stop fewer stores of that site, or let PD change to async first: use"
+                            + " 'pdctl store maintenance begin' with "
+                            + MaintenanceSteps.ALLOW_ASYNC;
             case DR_WAITING, DR_SWITCHING, DR_CUT_OFF ->
                     "try again when the state has changed; 'pdctl doctor' shows what "
                             + "dr-auto-sync waits for";

@@ -16,10 +16,13 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.model.RefusedStore;
+import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.UnregisteredStores;
 import org.pdtoolkit.ctl.render.View;
@@ -78,7 +81,9 @@ public final class StoreCommand {
         if (arguments.isEmpty()) {
             String body = call.client().get("get the stores", STORES + states(call)).body();
             call.show(new StoreView(body, Set.of("state", "node_state")).withMaintenance(call));
-            UnregisteredStores unregistered = UnregisteredStores.of(Json.parse(body));
+            Object list = Json.parse(body);
+            RefusedStore.list(list).forEach(store -> call.note(store.finding()));
+            UnregisteredStores unregistered = UnregisteredStores.of(list);
             if (!unregistered.ids().isEmpty()) {
                 call.note(unregistered.finding() + "; " + UnregisteredStores.RESTART);
             }
@@ -243,7 +248,10 @@ public final class StoreCommand {
                 .flag("-r", "--rewrite", "replace all existing labels")
                 .flag("-f", "--force", "same as --rewrite")
                 .flag("-d", "--delete", "delete the label with the given key")
-                .about("Labels describe a store's location. PD uses them to spread replicas.")
+                .about(
+                        "Labels describe a store's location. PD uses them to spread replicas.",
+                        "A store that restarts sets the labels in its own configuration"
+                                + " again, so change them there too.")
                 .example(
                         "pdctl store label 1 zone=z1 host=h1", "pdctl store label 1 disk --delete");
     }
@@ -263,7 +271,36 @@ public final class StoreCommand {
             return;
         }
         boolean rewrite = call.flag("--rewrite") || call.flag("--force");
-        WriteResults.post(call, "set labels", path + (rewrite ? "?force=true" : ""), labels(words));
+        Map<String, String> labels = labels(words);
+        if (rewrite) {
+            warnOfReservedLabels(call, labels.keySet());
+        }
+        WriteResults.post(call, "set labels", path + (rewrite ? "?force=true" : ""), labels);
+    }
+
+    private static void warnOfReservedLabels(Invocation call, Set<String> kept) {
+        Map<String, String> dropped =
+                new TreeMap<>(
+                        Cancellation.orElse(
+                                () ->
+                                        StoreStatus.read(call.client(), id(call.argument(0)))
+                                                .labels(),
+                                Map.of()));
+        dropped.keySet().retainAll(StoreStatus.RESERVED_LABELS);
+        dropped.keySet().removeAll(kept);
+        if (dropped.containsKey("engine")
+                && ServerProgram.of(call.client()) == ServerProgram.PD_NODE) {
+            dropped.remove("engine");
+        }
+        dropped.forEach(
+                (key, value) ->
+                        call.session()
+                                .console()
+                                .note(
+                                        ("warning: --rewrite drops the reserved label %s=%s;"
+                                                        + " the store sets it again only"
+                                                        + " when it restarts")
+                                                .formatted(key, value)));
     }
 
     /**

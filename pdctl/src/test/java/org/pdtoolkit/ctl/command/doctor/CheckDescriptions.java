@@ -122,9 +122,10 @@ public final class CheckDescriptions {
     private void stores() {
         add(
                 "stores",
-                "Fails if a store is unregistered or sends no heartbeats. Warns if such a"
-                        + " store is in maintenance, or if a store is catching up after a"
-                        + " restart.");
+                "Fails if a store is unregistered or sends no heartbeats, and gives the"
+                        + " reason if PD refuses it. Warns if such a store is in maintenance, if a"
+                        + " store is catching up after a restart, or if PD has refused another"
+                        + " store in the last ten minutes.");
         add(
                 "space",
                 "Fails if a store's disk is full. Warns if its usage is above"
@@ -143,8 +144,8 @@ public final class CheckDescriptions {
         add(
                 "scheduling",
                 "Warns of settings, pauses and missing schedulers that stop scheduling,"
-                        + " of store limits below %.0f per minute, and of schedulers that are meant"
-                        + " for tests.",
+                        + " of store limits below %.0f per minute, of schedulers that are meant"
+                        + " for tests, and of reject-leader without label-scheduler.",
                 SchedulingChecks.RATE_MIN);
         add("scale-out", "Shows the progress of balancing that is not finished.");
         add(

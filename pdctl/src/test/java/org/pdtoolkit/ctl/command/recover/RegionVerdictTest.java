@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,9 +50,28 @@ class RegionVerdictTest {
                         ids(row.getString(4)),
                         List.of(2L),
                         new UnregisteredStores(
-                                row.getBoolean(5), ids(row.getString(6)), ids(row.getString(7))));
+                                row.getBoolean(5), ids(row.getString(6)), ids(row.getString(7))),
+                        List.of());
         assertEquals(
                 new RegionVerdict(row.get(8, RegionVerdict.Action.class), ids(row.getString(9))),
+                RegionVerdict.decide(facts));
+    }
+
+    @Test
+    void offersNoUnsafeRecoveryWhilePdRefusesOneOfTheStores() {
+        RegionVerdict.Facts facts =
+                new RegionVerdict.Facts(
+                        RecoveryProgress.State.NONE,
+                        true,
+                        1,
+                        0,
+                        List.of(1L, 2L),
+                        List.of(),
+                        UnregisteredStores.of(null),
+                        List.of(2L));
+
+        assertEquals(
+                new RegionVerdict(RegionVerdict.Action.START_STORES, List.of()),
                 RegionVerdict.decide(facts));
     }
 }

@@ -78,12 +78,8 @@ public final class KeyspaceCalls implements PdCalls {
                 .build();
     }
 
-    /**
-     * Looks up a keyspace by name. A new keyspace is reported as not found until regions have been
-     * split at its boundaries.
-     */
     private LoadKeyspaceResponse named(LoadKeyspaceRequest request) {
-        return found(keyspaces.directory().named(request.getName()).filter(keyspaces::isSplit));
+        return found(keyspaces.directory().named(request.getName()));
     }
 
     private LoadKeyspaceResponse byId(LoadKeyspaceByIDRequest request) {

@@ -30,6 +30,7 @@ import org.pdtoolkit.wire.pdpb.PutClusterConfigRequest;
 import org.pdtoolkit.wire.pdpb.PutClusterConfigResponse;
 import org.pdtoolkit.wire.pdpb.PutStoreRequest;
 import org.pdtoolkit.wire.pdpb.PutStoreResponse;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreHeartbeatResponse;
 
@@ -66,12 +67,29 @@ public final class StoreCalls implements PdCalls {
     public void addTo(PdCallTable table) {
         table.unary(PDGrpc.getGetStoreMethod(), Access.BOOTSTRAPPED, this::store)
                 .unary(PDGrpc.getGetAllStoresMethod(), Access.BOOTSTRAPPED, this::allStores)
-                .unaryAsync(PDGrpc.getPutStoreMethod(), Access.BOOTSTRAPPED, this::putStore)
                 .unaryWithSource(
-                        PDGrpc.getStoreHeartbeatMethod(), Access.BOOTSTRAPPED, this::heartbeat)
+                        PDGrpc.getPutStoreMethod(),
+                        Access.BOOTSTRAPPED,
+                        request ->
+                                noteOtherCluster(request.getHeader(), request.getStore().getId()),
+                        this::putStore)
+                .unaryWithSource(
+                        PDGrpc.getStoreHeartbeatMethod(),
+                        Access.BOOTSTRAPPED,
+                        request ->
+                                noteOtherCluster(
+                                        request.getHeader(), request.getStats().getStoreId()),
+                        this::heartbeat)
                 .unary(PDGrpc.getGetClusterConfigMethod(), Access.BOOTSTRAPPED, this::config)
                 .unaryAsync(
                         PDGrpc.getPutClusterConfigMethod(), Access.BOOTSTRAPPED, this::putConfig);
+    }
+
+    private void noteOtherCluster(RequestHeader header, long storeId) {
+        long own = identity.clusterId();
+        if (own != 0 && header.getClusterId() != own) {
+            registration.onOtherCluster(storeId, CallSource.address(), own, header.getClusterId());
+        }
     }
 
     private GetStoreResponse store(GetStoreRequest request) {

@@ -138,11 +138,8 @@ public final class RegionEndpoints implements HttpEndpoints {
      * pd-ctl keep the 404.
      */
     private static HttpReply lookupReply(HttpCall call, Region region, Object asked) {
-        if (region != null || call.field("X-Caller-ID").orElse("").matches("|pd-?ctl.*")) {
-            return regionReply(requireFound(region, asked));
-        }
-        return HttpReply.of(
-                200, "application/octet-stream", "{\"id\":0,\"start_key\":\"\",\"end_key\":\"\"}");
+        boolean wantsError = call.field("X-Caller-ID").orElse("").matches("|pd-?ctl.*");
+        return regionReply(wantsError ? requireFound(region, asked) : region);
     }
 
     private CompletionStage<HttpReply> byId(HttpCall call, List<String> variables) {

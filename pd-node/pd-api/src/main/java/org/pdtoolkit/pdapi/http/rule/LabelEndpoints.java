@@ -2,11 +2,11 @@ package org.pdtoolkit.pdapi.http.rule;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -138,15 +138,15 @@ public final class LabelEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> listByIds(HttpCall call, List<String> variables) {
         List<?> ids = JsonBody.list(call, "Go value of type []string");
-        Set<String> sorted = new TreeSet<>();
+        Set<String> wanted = new LinkedHashSet<>();
         for (Object id : ids) {
             if (id != null && !(id instanceof String)) {
                 throw JsonBody.typeMismatch(id, "Go value of type string");
             }
-            sorted.add(id == null ? "" : (String) id);
+            wanted.add(id == null ? "" : (String) id);
         }
         return render(
-                labels -> json(sorted.stream().map(labels::get).filter(Objects::nonNull).toList()));
+                labels -> json(wanted.stream().map(labels::get).filter(Objects::nonNull).toList()));
     }
 
     private CompletionStage<HttpReply> get(HttpCall call, List<String> variables) {

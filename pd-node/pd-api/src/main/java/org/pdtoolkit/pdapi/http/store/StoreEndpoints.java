@@ -101,6 +101,16 @@ public final class StoreEndpoints implements HttpEndpoints {
                                         "unregistered_stores",
                                         unregistered.stream().map(StoreJson::of).toList());
                             }
+                            return json;
+                        })
+                .thenCombine(
+                        stores.refused(),
+                        (json, refused) -> {
+                            if (!refused.isEmpty()) {
+                                json.put(
+                                        "refused_stores",
+                                        refused.stream().map(StoreJson::of).toList());
+                            }
                             return HttpResponses.tree(200, json);
                         });
     }

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import org.pdtoolkit.cluster.store.StoreStatus;
 import org.pdtoolkit.pdapi.http.ClusterEndpoints;
 import org.pdtoolkit.schedule.recovery.UnregisteredStores;
+import org.pdtoolkit.schedule.store.RefusedStores;
 import org.pdtoolkit.units.ByteSize;
 import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.metapb.Store;
@@ -42,6 +43,18 @@ final class StoreJson {
         if (!store.source().isEmpty()) {
             json.put("source_address", store.source());
         }
+        return json;
+    }
+
+    static Map<String, Object> of(RefusedStores.Entry store) {
+        RefusedStores.Refusal refusal = store.refusal();
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("id", new BigInteger(Long.toUnsignedString(refusal.storeId())));
+        json.put("address", refusal.address());
+        json.put("cause", refusal.cause().text());
+        json.put("reason", refusal.reason());
+        json.put("next_step", refusal.nextStep());
+        json.put("age_ms", store.ageMillis());
         return json;
     }
 

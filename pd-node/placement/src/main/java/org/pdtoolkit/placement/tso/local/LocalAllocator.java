@@ -3,6 +3,7 @@ package org.pdtoolkit.placement.tso.local;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KvException;
@@ -254,6 +255,7 @@ final class LocalAllocator {
                         tools.time(),
                         clusterTime,
                         tools.keys().allocatorTimestamp(name),
+                        LongUnaryOperator.identity(),
                         new Suffix(PdDatacentres.SUFFIX_BITS, suffix),
                         tools.config(),
                         tools.events(),

@@ -1,0 +1,26 @@
+package org.pdtoolkit.ctl.model;
+
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
+
+/** The label property {@code reject-leader}, which needs a scheduler that is off by default. */
+public final class LeaderRejection {
+    public static final String SCHEDULER = "label-scheduler";
+
+    public static final String WITHOUT_SCHEDULER =
+            "without "
+                    + SCHEDULER
+                    + ", stores with a reject-leader label keep the leaders that they have";
+
+    private LeaderRejection() {}
+
+    /** Returns whether a response of {@code config} has a reject-leader label. */
+    public static boolean isSet(Object config) {
+        return !Json.list(Json.field(config, "label-property"), "reject-leader").isEmpty();
+    }
+
+    public static boolean hasScheduler(PdClient client) {
+        return Json.items(client.json("get the schedulers", "/pd/api/v1/schedulers"))
+                .contains(SCHEDULER);
+    }
+}
