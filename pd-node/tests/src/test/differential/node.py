@@ -170,7 +170,12 @@ class Node:
         return response.status, response.read().decode(errors="replace").strip()
 
     def get(self, path):
-        return json.loads(self.http("GET", path)[1])
+        status, text = self.http("GET", path)
+        try:
+            return json.loads(text)
+        except ValueError:
+            log = self.log.read_text()[-1500:]
+            raise AssertionError("%s responded to %s with %d %s\n%s" % (self.program, path, status, text, log))
 
     def bootstrap(self):
         """Creates store 1, and region 100 with all keys."""

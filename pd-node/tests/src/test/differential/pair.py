@@ -73,6 +73,11 @@ def sketch(value):
     )[:110]
 
 
+def outcome(status, body):
+    """The status, and the message of a refusal."""
+    return "%s %s" % (status, "" if status == "ok" else body.get("msg", body) if isinstance(body, dict) else body)
+
+
 class Pair:
     def __init__(self, seed, members, accepted):
         self.accepted, self.calls, self.quiet, self.found, self.trace, self.ids, self.streams = (
@@ -157,7 +162,7 @@ class Pair:
             if self.quiet:
                 return x == "ok", a
             if x != y:
-                found = [("outcome", "%s %s" % (x, "" if x == "ok" else a), "%s %s" % (y, "" if y == "ok" else b))]
+                found = [("outcome", outcome(x, a), outcome(y, b))]
             elif x != "ok":
                 found = list(differences(a, b, "message"))
             else:

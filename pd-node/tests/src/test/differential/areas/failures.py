@@ -176,11 +176,14 @@ class Recovery(Area):
 
     def do_recover(self):
         path = "admin/unsafe/remove-failed-stores"
-        self.http("POST", path, body={"stores": self.pick([], [1], [99])}, tag="refused")
+        self.http("POST", path, body={"stores": self.pick([], [1], [98])}, tag="refused")
         reports, results = self.damaged_peers(), []
         self.p.beaten = time.time() + 120  # A heartbeat without a report would swallow a plan.
         for node in self.p.nodes:
-            assert node.http("POST", path, {"stores": self.lost, "timeout": 60})[0] == 200, "the recovery was refused"
+            # pd-node also wants the stores without a record whose heartbeats it has refused.
+            unregistered = [store["id"] for store in node.get("stores").get("unregistered_stores", [])]
+            status, text = node.http("POST", path, {"stores": self.lost + unregistered, "timeout": 60})
+            assert status == 200, text
             results.append(self.recover(node, copy.deepcopy(reports)))
         self.p.keep_alive(True)
         self.p.compare(

@@ -72,7 +72,7 @@ class Settings(Area):
         key = self.pick(*[k for k, v in known.items() if not isinstance(v, (dict, list, type(None)))])
         value = self.value(key, known[key])
         if (
-            key in ("patrol-region-interval", "hot-regions-write-interval")
+            key in ("patrol-region-interval", "hot-regions-write-interval", "min-resolved-ts-persistence-interval")
             and value in ("0s", "-1s")
             or key == "dashboard-address"
         ):

@@ -18,18 +18,14 @@ class Stores(Area):
         self.get("config/cluster-version")
 
     def served(self, value):
-        """Without the states that timers set, and without the empty labels that pd-server keeps after a rewrite."""
+        """Without the states that timers set."""
 
         def tidy(fields):
-            kept = {k: v for k, v in fields.items() if (k, str(v)) not in TIMED}
-            if "labels" in kept:
-                kept["labels"] = self.labelled(kept["labels"])
-            return {k: v for k, v in kept.items() if k != "labels" or v}
+            return {
+                k: sorted(v, key=str) if k == "labels" else v for k, v in fields.items() if (k, str(v)) not in TIMED
+            }
 
         return unordered(json.loads(json.dumps(value), object_hook=tidy))
-
-    def labelled(self, labels):
-        return sorted((label for label in labels or [] if label.get("value")), key=str)
 
     def prepare(self):
         super().prepare()
@@ -110,7 +106,8 @@ class Stores(Area):
 
     def do_label(self):
         path, store = self.pick("store/{}/label", "store/{}/label?force=true"), self.store_id()
-        body = dict(self.some(self.label, 2))
+        # After a rewrite, pd-server would keep a label without a value.
+        body = {key: value or "z3" * ("force" in path) for key, value in self.some(self.label, 2)}
         self.http("POST", path, store, body=body, tag="engine" * ("engine" in body))
 
     def do_unlabel(self):
@@ -181,6 +178,6 @@ class Stores(Area):
             ),
             shape=self.served,
         )
-        self.get("labels", shape=self.labelled)
+        self.get("labels", shape=unordered)
         self.get("labels/stores?name={}&value={}", *map(quote, self.label()), shape=self.served)
         self.get(self.pick("stores/limit?include_tombstone=true", "stores/limit/scene", "config/replicate"))

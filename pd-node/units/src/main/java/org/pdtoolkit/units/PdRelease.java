@@ -115,6 +115,8 @@ public record PdRelease(int major, int minor, int patch) implements Comparable<P
         CPU_PRIORITY("8.5.7"),
         /** TiKV reports load-based splits, but split-scatter-schedule-limit is 0 by default. */
         SPLIT_SCATTER_OFF("8.5.7", "9.0.0"),
+        /** Refuses a store whose engine label has an unknown value. */
+        CHECKS_ENGINE("9.0.0"),
         /** Has txn safe points and global GC barriers, not only service safe points. */
         GC_STATES("9.0.0");
 

@@ -146,9 +146,7 @@ public final class ConfigDocument {
     private Object defaultJson(Row<?> row) {
         boolean off =
                 row.equals(ScheduleRows.SPLIT_SCATTER_SCHEDULE_LIMIT)
-                        && PdRelease.parse(get(ServerRows.CLUSTER_VERSION))
-                                .filter(release -> release.has(PdRelease.Trait.SPLIT_SCATTER_OFF))
-                                .isPresent();
+                        && clusterHas(PdRelease.Trait.SPLIT_SCATTER_OFF);
         return off ? 0L : row.defaultJson();
     }
 
@@ -280,6 +278,13 @@ public final class ConfigDocument {
     /** Returns the cluster version, which is that of the oldest store. */
     public StoreVersion clusterVersion() {
         return StoreVersion.parse(get(ServerRows.CLUSTER_VERSION));
+    }
+
+    /** Returns whether the release of the cluster version has a trait. */
+    public boolean clusterHas(PdRelease.Trait trait) {
+        return PdRelease.parse(get(ServerRows.CLUSTER_VERSION))
+                .filter(release -> release.has(trait))
+                .isPresent();
     }
 
     public ConfigDocument withClusterVersion(StoreVersion version) {

@@ -19,6 +19,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.store.RefusedStores.Refusal;
 import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.units.PdRelease;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.ErrorRow;
@@ -100,7 +101,7 @@ public final class StoreRegistration {
         ConfigDocument config = ConfigDocument.of(cluster.records());
         Settings settings = config.settings();
         if (store != null) {
-            checkEngine(store, settings);
+            checkEngine(store, config, settings);
         }
         if (store == null || store.getId() == 0) {
             throw new ApiException(
@@ -129,9 +130,9 @@ public final class StoreRegistration {
                         });
     }
 
-    private static void checkEngine(Store store, Settings settings) {
+    private static void checkEngine(Store store, ConfigDocument config, Settings settings) {
         String engine = label(store, ENGINE);
-        if (!ENGINES.contains(engine)) {
+        if (!ENGINES.contains(engine) && config.clusterHas(PdRelease.Trait.CHECKS_ENGINE)) {
             throw new ApiException(
                     ClusterErrors.STORE_ENGINE,
                     '"' + engine.replace("\\", "\\\\").replace("\"", "\\\"") + '"');

@@ -170,7 +170,7 @@ class StoreRegistrationTest {
         put(store(2, "8.5.0"));
         refusal(store(1, "8.5.0").setAddress("host2:1"));
         refusal(store(3, "7.5.0"));
-        refusal(store(4, "8.5.0", "engine=other"));
+        refusal(store(4, "8.5.0").setPeerAddress("host2:1"));
         registration.onOtherCluster(2, "10.0.0.9", 7, 8);
 
         assertEquals(
@@ -178,7 +178,7 @@ class StoreRegistrationTest {
                         "store 1 at host2:1: address",
                         "store 2 of another cluster at 10.0.0.9: cluster",
                         "store 3 at host3:1: version",
-                        "store 4 at host4:1: labels"),
+                        "store 4 at host4:1: address"),
                 refused());
         Explanations explanations = new Explanations(cluster);
         Finding address = explanations.ofStore(1).join().get(0);
@@ -191,6 +191,15 @@ class StoreRegistrationTest {
         put(store(1, "8.5.0"));
         put(store(3, "8.5.0"));
         assertEquals(2, refused().size());
+    }
+
+    @Test
+    void onlyAClusterOfMastersVersionRefusesAnUnknownEngine() {
+        put(store(1, "8.5.7"));
+        put(store(1, "9.0.0", "engine=other"));
+
+        assertTrue(refusal(store(2, "9.0.0", "engine=other")).startsWith("invalid store engine"));
+        assertEquals(List.of("store 2 at host2:1: labels"), refused());
     }
 
     @ParameterizedTest

@@ -47,7 +47,9 @@ record SiteReaction(Cause cause, Set<Long> stores) {
                 }
             }
             if (leavesSync(facts, silent)) {
-                return Optional.of(new SiteReaction(Cause.DR_WOULD_SWITCH, silent));
+                return Optional.of(
+                        new SiteReaction(
+                                Cause.DR_WOULD_SWITCH, silent.isEmpty() ? stopping : silent));
             }
             silent.addAll(overdue);
             if (leavesSync(facts, silent)) {
