@@ -168,13 +168,8 @@ final class StoreEvents {
                         (key, value) -> {
                             if (!value.equals(store.info.label(key))) {
                                 changes.add(
-                                        key
-                                                + "="
-                                                + value
-                                                + " with "
-                                                + key
-                                                + "="
-                                                + store.info.label(key));
+                                        "%1$s=%2$s with %1$s=%3$s"
+                                                .formatted(key, value, store.info.label(key)));
                             }
                         });
         if (!changes.isEmpty()) {

@@ -168,12 +168,12 @@ public final class MaintenanceRequests {
     }
 
     private static boolean permits(Begin request, OutageVerdict verdict) {
-        return verdict == null
-                || (request.allowAsync() ? onceAsync(verdict) : verdict)
-                        .problems().stream()
-                                .allMatch(
-                                        problem ->
-                                                request.accepted().stream().anyMatch(problem::is));
+        if (verdict == null) {
+            return true;
+        }
+        OutageVerdict remaining = request.allowAsync() ? onceAsync(verdict) : verdict;
+        return remaining.problems().stream()
+                .allMatch(problem -> request.accepted().stream().anyMatch(problem::is));
     }
 
     private static OutageVerdict onceAsync(OutageVerdict verdict) {

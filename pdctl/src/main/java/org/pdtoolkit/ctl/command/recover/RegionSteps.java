@@ -100,6 +100,7 @@ record RegionSteps(
                     plan.step(State.DONE, "Unsafe recovery has finished.");
                 }
                 confirm(plan, shell);
+                quorum.stores().refused().forEach(store -> plan.warn(describe(store)));
                 if (finished) {
                     afterRecovery(plan, shell);
                 }
@@ -141,7 +142,7 @@ record RegionSteps(
         }
         List<Long> lockedOut = quorum.stores().lockedOut();
         for (RefusedStore store : quorum.stores().refused()) {
-            plan.step(State.NEXT, store.finding() + ". To lose nothing, " + store.nextStep() + ".");
+            plan.step(State.NEXT, describe(store));
         }
         List<String> stores = new ArrayList<>();
         for (long id : quorum.stores().in(StoreLiveness.State.SILENT)) {
@@ -168,6 +169,10 @@ record RegionSteps(
         } else if (unregistered.connected().isEmpty() && lockedOut.isEmpty()) {
             withheld(plan, shell);
         }
+    }
+
+    private static String describe(RefusedStore store) {
+        return store.finding() + ". To lose nothing, " + store.nextStep() + ".";
     }
 
     /** Explains why unsafe recovery is not offered. */
