@@ -25,7 +25,7 @@ final class LimitsBeforeRemoval {
                 Bytes.utf8(limit.addPeer() + " " + limit.removePeer()));
     }
 
-    /** Returns empty if the record is unreadable, or if another release began the removal. */
+    /** Returns empty if the record is unreadable, or was not written when the removal began. */
     static Optional<StoreLimit> get(Records records, long storeId) {
         return Optional.ofNullable(records.get(KeyPath.limitBeforeRemovalPath(storeId)))
                 .map(value -> RATES.matcher(value.toUtf8()))

@@ -13,8 +13,11 @@ import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigDocument.StoreLimit;
 import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.cluster.record.StoreLimitConfig;
+import org.pdtoolkit.kv.KvError;
+import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.placement.Change;
 import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.DrainCheck;
@@ -82,10 +85,23 @@ public final class StoreChanges {
      *     enough stores remain
      */
     public CompletableFuture<Void> remove(long id, boolean destroyed) {
-        return cluster.change(state -> remove(state, id, destroyed));
+        // A full KV store takes no new key, and must not prevent the removal.
+        return cluster.change(state -> remove(state, id, destroyed, true))
+                .exceptionallyCompose(
+                        failure ->
+                                isQuotaExceeded(failure)
+                                        ? cluster.change(
+                                                state -> remove(state, id, destroyed, false))
+                                        : CompletableFuture.failedFuture(failure));
     }
 
-    private Change<Void> remove(Scheduling state, long id, boolean destroyed) {
+    private static boolean isQuotaExceeded(Throwable failure) {
+        return KvException.unwrapped(failure) instanceof PlacementException refused
+                && refused.getCause() instanceof KvException full
+                && full.error() == KvError.NO_SPACE;
+    }
+
+    private Change<Void> remove(Scheduling state, long id, boolean destroyed, boolean saveLimit) {
         Store store = present(id);
         boolean offline = store.getState() == StoreState.Offline;
         if (offline && store.getPhysicallyDestroyed() == destroyed) {
@@ -104,7 +120,7 @@ public final class StoreChanges {
                         .build();
         Change.Writes writes =
                 save(removing, new StoreLimit(before.addPeer(), StoreLimitConfig.UNLIMITED));
-        if (!offline) {
+        if (!offline && saveLimit) {
             LimitsBeforeRemoval.put(id, before, writes);
         }
         return writes.returning(null);
