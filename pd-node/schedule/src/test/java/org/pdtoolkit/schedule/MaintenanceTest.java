@@ -136,6 +136,31 @@ class MaintenanceTest {
         }
     }
 
+    /** A move that a change of leader interrupts leaves its learner behind. */
+    @ParameterizedTest
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            delimiter = '|',
+            textBlock =
+                    """
+                    REGION          | MAINTENANCE | REPLACED
+                    1d,2*,3,4,5,6L  | 1           | false
+                    1,2*,3,4,5,6L   | 1           | false
+                    1d,2*,3,4,5,6L  | 7           | true
+                    1d,2*,3d,4,5,6L | 1           | true
+                    """)
+    void aLeftoverLearnerReplacesThePeerOnlyIfTheRegionIsAtRisk(
+            String peers, long inMaintenance, boolean replaced) {
+        cluster.settings(cluster.settings().with(Setting.MAX_REPLICAS, 5L));
+        begin(inMaintenance);
+        silence(1, 60_000);
+        List<Operator> found =
+                scheduling.patrol().check().explain(report(1, 1, peers), DiagnosisListener.SILENT);
+        assertEquals(
+                replaced ? List.of("replace-down-peer-with-orphan-peer") : List.of(),
+                found.stream().map(Operator::description).toList());
+    }
+
     private void silence(long id, long millis) {
         Store store = cluster.stores().get(id);
         store.heartbeat(store.stats(), cluster.now() - millis);

@@ -66,10 +66,11 @@ final class OrphanRepair {
             Operator operator = leaving == null ? null : replaceWithOrphan(leaving);
             return operator == null ? remove("remove-orphan-peer", orphans.get(0)) : operator;
         }
-        Operator operator =
-                unhealthyPeer == null || !silent(unhealthyPeer)
-                        ? null
-                        : replaceWithOrphan(unhealthyPeer);
+        boolean replaceable =
+                unhealthyPeer != null
+                        && silent(unhealthyPeer)
+                        && !RepairHold.holds(cluster, region, unhealthyPeer);
+        Operator operator = replaceable ? replaceWithOrphan(unhealthyPeer) : null;
         if (operator == null && orphans.size() >= 2) {
             operator = removeSpare();
         }
