@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.pdtoolkit.config.ConfigKey.Group;
+import org.pdtoolkit.units.NodeDefaults;
 import org.pdtoolkit.wire.Version;
 
 /**
@@ -318,14 +319,14 @@ public final class ConfigSchema {
     public static final ConfigKey<Long> TICK_INTERVAL =
             key("tick-interval", ConfigType.durationOrMillis(0, DAY_MILLIS), Group.ELECTION)
                     .alias("heartbeat-interval")
-                    .defaults("100ms")
+                    .defaults(NodeDefaults.VALUES.get("tick-interval"))
                     .doc("Raft tick interval. The Raft leader sends a heartbeat on every tick.")
                     .register(LIST::add);
 
     public static final ConfigKey<Long> ELECTION_INTERVAL =
             key("election-interval", ConfigType.durationOrMillis(0, DAY_MILLIS), Group.ELECTION)
                     .alias("election-timeout")
-                    .defaults("1s")
+                    .defaults(NodeDefaults.VALUES.get("election-interval"))
                     .doc(
                             "Raft election timeout. A follower starts an election after three"
                                     + " quarters of a timeout if the leader's process or machine is"
@@ -346,7 +347,7 @@ public final class ConfigSchema {
 
     public static final ConfigKey<Long> LEASE =
             key("lease", ConfigType.integer(1, 3600), Group.ELECTION)
-                    .defaults("3")
+                    .defaults(NodeDefaults.VALUES.get("lease"))
                     .doc(
                             "Lease of the PD leader and the Local TSO allocators in seconds,"
                                     + " renewed three times per lease period. A late renewal ends"
@@ -367,7 +368,7 @@ public final class ConfigSchema {
 
     public static final ConfigKey<Long> TSO_SAVE_INTERVAL =
             key("tso-save-interval", ConfigType.duration(100, 3_600_000), Group.ELECTION)
-                    .defaults("3s")
+                    .defaults(NodeDefaults.VALUES.get("tso-save-interval"))
                     .doc(
                             "Size of the TSO window: how far ahead of the clock the"
                                     + " persisted timestamp limit is set.")
@@ -436,7 +437,7 @@ public final class ConfigSchema {
 
     public static final ConfigKey<Long> MAX_REQUEST_BYTES =
             key("max-request-bytes", ConfigType.bytes(1024, 150 * MEBIBYTE), Group.STORAGE)
-                    .defaults("1572864")
+                    .defaults(NodeDefaults.VALUES.get("max-request-bytes"))
                     .doc("Maximum size of a client request.")
                     .register(LIST::add);
 
@@ -592,79 +593,8 @@ public final class ConfigSchema {
                                     + " HTTP requests without TLS; * allows all.")
                     .register(LIST::add);
 
-    // ---- Logs and metrics
-
-    public static final ConfigKey<String> LOG_LEVEL =
-            key(
-                            "log-level",
-                            ConfigType.choice(
-                                    "debug", "info", "warn", "error", "fatal", "panic", "dpanic",
-                                    "warning"),
-                            Group.LOG)
-                    .letter('L')
-                    .inFile("log.level")
-                    .defaults("info")
-                    .reloadable()
-                    .doc("Minimum severity of logged messages.")
-                    .register(LIST::add);
-
-    public static final ConfigKey<Path> LOG_FILE =
-            key("log-file", ConfigType.path("FILE"), Group.LOG)
-                    .inFile("log.file.filename")
-                    .derived("standard error")
-                    .doc("Log file. Must be outside the data directory.")
-                    .register(LIST::add);
-
-    public static final ConfigKey<String> LOG_FORMAT =
-            key("log-format", ConfigType.choice("text", "json", "console"), Group.LOG)
-                    .inFile("log.format")
-                    .defaults("text")
-                    .doc(
-                            "Log format: text writes key=value pairs, json writes one"
-                                    + " object per line. console is an alias for text.")
-                    .register(LIST::add);
-
-    static final ConfigKey<String> REDACT_INFO_LOG =
-            key("redact-info-log", ConfigType.choice("false", "true", "marker"), Group.LOG)
-                    .inFile("security.redact-info-log")
-                    .defaults("false")
-                    .doc(
-                            "Redact user data, such as region keys, in the log. With"
-                                    + " true, the data is replaced by a question mark. With"
-                                    + " marker, the data is enclosed in angle quotation marks.")
-                    .register(LIST::add);
-
-    public static final ConfigKey<Long> LOG_FILE_MAX_SIZE =
-            key("log-file-max-size", ConfigType.integer(1, 1_000_000), Group.LOG)
-                    .inFile("log.file.max-size")
-                    .defaults("300")
-                    .doc("Size in MiB at which the log file is rotated.")
-                    .register(LIST::add);
-
-    public static final ConfigKey<Long> LOG_FILE_MAX_DAYS =
-            key("log-file-max-days", ConfigType.integer(0, 36_500), Group.LOG)
-                    .inFile("log.file.max-days")
-                    .defaults("0")
-                    .doc("Number of days to keep rotated log files; 0 keeps them forever.")
-                    .register(LIST::add);
-
-    public static final ConfigKey<Long> LOG_FILE_MAX_BACKUPS =
-            key("log-file-max-backups", ConfigType.integer(0, 10_000), Group.LOG)
-                    .inFile("log.file.max-backups")
-                    .defaults("0")
-                    .doc("Number of rotated log files to keep; 0 keeps all.")
-                    .register(LIST::add);
-
-    public static final ConfigKey<String> METRICS_ADDR =
-            key("metrics-addr", ConfigType.text("HOST:PORT"), Group.LOG)
-                    .inFile("metric.address")
-                    .doc(
-                            "Address of a Prometheus Pushgateway. Not supported yet:"
-                                    + " setting it only logs a warning. Metrics are served at"
-                                    + " /metrics on the client port.")
-                    .register(LIST::add);
-
     static {
+        LIST.addAll(LogKeys.ROWS);
         LIST.addAll(EtcdKeys.ROWS);
         LIST.addAll(ProxyKeys.ROWS);
         LIST.addAll(HistoryKeys.ROWS);

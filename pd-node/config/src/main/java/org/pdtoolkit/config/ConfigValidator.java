@@ -107,7 +107,7 @@ final class ConfigValidator {
                 && allParsed(ConfigSchema.CLIENT_URLS, ConfigSchema.PEER_URLS)) {
             new RoleValidator(config, problems, warnings).check();
         }
-        if (allParsed(ConfigSchema.LOG_FILE, ConfigSchema.DATA_DIR)) {
+        if (allParsed(LogKeys.LOG_FILE, ConfigSchema.DATA_DIR)) {
             logFile();
             if (config.find(ConfigSchema.CONFIG_CHECK).orElse(false)) {
                 checkPaths();

@@ -499,21 +499,21 @@ public final class NodeConfig {
         if (get(EtcdKeys.DEBUG)) {
             return "debug";
         }
-        return switch (get(ConfigSchema.LOG_LEVEL)) {
+        return switch (get(LogKeys.LOG_LEVEL)) {
             case "warning" -> "warn";
             case "panic", "dpanic" -> "fatal";
-            default -> get(ConfigSchema.LOG_LEVEL);
+            default -> get(LogKeys.LOG_LEVEL);
         };
     }
 
     /** Returns the log file, or empty to log to standard error. */
     public Optional<Path> logFile() {
-        return find(ConfigSchema.LOG_FILE).or(() -> EtcdKeys.logFile(this));
+        return find(LogKeys.LOG_FILE).or(() -> EtcdKeys.logFile(this));
     }
 
     /** Returns the log format: {@code text} or {@code json}. */
     public String logFormat() {
-        return get(ConfigSchema.LOG_FORMAT).equals("json") ? "json" : "text";
+        return get(LogKeys.LOG_FORMAT).equals("json") ? "json" : "text";
     }
 
     /**
@@ -521,27 +521,27 @@ public final class NodeConfig {
      * marker}.
      */
     public String redactInfoLog() {
-        return get(ConfigSchema.REDACT_INFO_LOG);
+        return get(LogKeys.REDACT_INFO_LOG);
     }
 
     /** Returns the size in bytes at which the log file is rotated. */
     public long logFileMaxBytes() {
-        return get(ConfigSchema.LOG_FILE_MAX_SIZE) << 20;
+        return get(LogKeys.LOG_FILE_MAX_SIZE) << 20;
     }
 
     /** Returns the number of days to keep rotated log files; 0 means forever. */
     public int logFileMaxDays() {
-        return Math.toIntExact(get(ConfigSchema.LOG_FILE_MAX_DAYS));
+        return Math.toIntExact(get(LogKeys.LOG_FILE_MAX_DAYS));
     }
 
     /** Returns the number of rotated log files to keep; 0 means all. */
     public int logFileMaxBackups() {
-        return Math.toIntExact(get(ConfigSchema.LOG_FILE_MAX_BACKUPS));
+        return Math.toIntExact(get(LogKeys.LOG_FILE_MAX_BACKUPS));
     }
 
     /** Returns the configured Pushgateway address. Pushing metrics is not implemented. */
     public Optional<String> metricsAddr() {
-        return find(ConfigSchema.METRICS_ADDR);
+        return find(LogKeys.METRICS_ADDR);
     }
 
     /**

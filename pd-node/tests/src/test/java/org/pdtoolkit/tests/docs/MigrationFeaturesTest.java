@@ -8,15 +8,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.placement.PlacementConfig;
-import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.server.settings.FileSettings;
+import org.pdtoolkit.units.NodeDefaults;
 
-/** Checks that {@code pdctl migrate check} knows exactly the schedulers and settings of pd-node. */
+/** Checks that {@code pdctl migrate check} knows exactly the defaults and settings of pd-node. */
 class MigrationFeaturesTest {
     private static final Pattern SETTING =
             Pattern.compile(
@@ -25,16 +24,10 @@ class MigrationFeaturesTest {
 
     @Test
     void theDefaultsThatPdctlAnnouncesAreThoseOfTheServer() throws IOException {
-        String source =
-                Files.readString(
-                        Documents.ROOT.resolve(
-                                "pdctl/src/main/java/org/pdtoolkit/ctl/"
-                                        + "command/migrate/MemberSettings.java"));
-        String table = Documents.matches(Pattern.compile("NODE_DEFAULTS =([^;]+);"), source).get(0);
         NodeConfig config =
                 ((LoadResult.Start) FileSettings.load(new String[0], Map.of())).config();
         assertEquals(
-                List.of(
+                Map.of(
                         "lease",
                         String.valueOf(PlacementConfig.DEFAULT_LEASE_SECONDS),
                         "tick-interval",
@@ -45,18 +38,14 @@ class MigrationFeaturesTest {
                         PlacementConfig.DEFAULT_TSO_SAVE_INTERVAL_MILLIS / 1_000 + "s",
                         "max-request-bytes",
                         String.valueOf(config.maxRequestBytes())),
-                Documents.matches(Pattern.compile("\"([^\"]+)\""), table));
+                NodeDefaults.VALUES);
     }
 
     @Test
     void theListInPdctlMatchesTheServer() throws IOException {
         String manual =
                 Files.readString(Documents.ROOT.resolve("man/pd-node.conf.5")).replace("\\-", "-");
-        List<String> expected =
-                Stream.concat(
-                                Stream.of(SchedulerType.values()).map(SchedulerType::text),
-                                SETTING.matcher(manual).results().map(match -> match.group(1)))
-                        .toList();
+        List<String> expected = Documents.matches(SETTING, manual);
         Path list = Documents.ROOT.resolve("pdctl/src/main/resources/pd-node-features.txt");
 
         assertEquals(

@@ -21,9 +21,12 @@ import java.util.function.Consumer;
  * <p>Not thread-safe. The caller's {@link Cancellation} aborts a request.
  */
 public final class PdClient {
+    /** The prefix of the paths of PD's HTTP API. */
+    public static final String API = "/pd/api/v1/";
+
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long PAUSE_MILLIS_MAX = 800;
-    private static final String DRY_RUN = "/pd/api/v1/dry-run";
+    private static final String DRY_RUN = API + "dry-run";
 
     private final Connection connection;
     private final Transport transport;

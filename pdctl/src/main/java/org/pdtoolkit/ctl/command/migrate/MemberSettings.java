@@ -2,8 +2,8 @@ package org.pdtoolkit.ctl.command.migrate;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.units.NodeDefaults;
 import org.pdtoolkit.units.PdRelease;
 
 /**
@@ -35,20 +35,6 @@ record MemberSettings(Object config, Object defaults) {
     /** These keys move together, because the election timeout must span several ticks. */
     private static final List<String> RAFT_TIMING = List.of("tick-interval", "election-interval");
 
-    /** pd-node's defaults, where a release of pd-server has another. */
-    private static final Map<String, String> NODE_DEFAULTS =
-            Map.of(
-                    "lease",
-                    "3",
-                    "tick-interval",
-                    "100ms",
-                    "election-interval",
-                    "1s",
-                    "tso-save-interval",
-                    "3s",
-                    "max-request-bytes",
-                    "1572864");
-
     static MemberSettings of(LiveCluster cluster, Object config) {
         return new MemberSettings(config, cluster.get("/pd/api/v1/config/default"));
     }
@@ -76,8 +62,10 @@ record MemberSettings(Object config, Object defaults) {
         for (String key : CHANGED_KEYS) {
             boolean kept = sameFile ? isChanged(key) : changed().contains(key);
             String now = Json.compact(get(key)).replace("\"", "");
-            if (!kept && get(key) != null && !NODE_DEFAULTS.getOrDefault(key, now).equals(now)) {
-                changes.add(key + " from " + now + " to " + NODE_DEFAULTS.get(key));
+            if (!kept
+                    && get(key) != null
+                    && !NodeDefaults.VALUES.getOrDefault(key, now).equals(now)) {
+                changes.add(key + " from " + now + " to " + NodeDefaults.VALUES.get(key));
             }
         }
         return changes;

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -26,11 +28,11 @@ import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.TemporarySettings;
 import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.units.PdRelease;
 
 /** The checks of {@code migrate check}. A failed check blocks the move; a warning names a loss. */
 final class MigrationChecks {
-    private static final String API = "/pd/api/v1/";
 
     /** The share of pd-node's heap that keys and values may take with the default backend. */
     private static final double QUOTA_SHARE = 160.0 / 1024;
@@ -40,7 +42,7 @@ final class MigrationChecks {
     /** pd-node slows timestamps by a tenth while they are ahead of the clock. */
     private static final int CATCH_UP_FACTOR = 10;
 
-    private static final List<String> SUPPORTED =
+    private static final List<String> SETTINGS =
             Resources.text("pd-node-features.txt").lines().toList();
 
     private final LiveCluster cluster;
@@ -384,7 +386,7 @@ final class MigrationChecks {
                                 + ", which acts only if the stores report region buckets",
                         "with buckets, rely on TiKV's load-based split;"
                                 + " the way back starts the scheduler again");
-            } else if (!SUPPORTED.contains(type)) {
+            } else if (SchedulerType.of(type).isEmpty()) {
                 report.failed(
                         "schedulers",
                         "pd-node has no " + name,
@@ -407,7 +409,7 @@ final class MigrationChecks {
                 .forEach(
                         (name, value) -> {
                             boolean known =
-                                    SUPPORTED.stream()
+                                    SETTINGS.stream()
                                             .anyMatch(
                                                     key ->
                                                             key.equals(name)
