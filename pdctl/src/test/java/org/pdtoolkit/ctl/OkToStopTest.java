@@ -212,7 +212,7 @@ class OkToStopTest {
         Cli cli = okToStop("1");
 
         assertEquals(0, cli.exit(), cli.err());
-        assertTrue(cli.err().contains("the PD leader is new"), cli.err());
+        assertTrue(cli.err().contains("waiting for the first heartbeats"), cli.err());
     }
 
     @Test

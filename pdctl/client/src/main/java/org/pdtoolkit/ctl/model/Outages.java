@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -33,7 +35,6 @@ import org.pdtoolkit.schedule.store.StoreAssessment;
  * one question. A debug bundle is judged in the same way, without any waiting.
  */
 public final class Outages {
-    private static final String API = "/pd/api/v1/";
     private static final long POLL_MILLIS = 400;
     private static final long FIRST_HEARTBEAT_POLL_MILLIS = 1_000;
 
@@ -119,7 +120,8 @@ public final class Outages {
                 return verdict;
             }
             if (paused == 0) {
-                progress.accept("the PD leader is new; waiting for the first heartbeats");
+                progress.accept(
+                        "waiting for the first heartbeats of stores and regions to this PD leader");
             }
             client.pause(FIRST_HEARTBEAT_POLL_MILLIS);
         }

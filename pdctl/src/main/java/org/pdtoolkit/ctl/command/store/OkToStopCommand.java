@@ -47,7 +47,11 @@ final class OkToStopCommand {
                                 + "are checked."
                                 + " Any region that lacks a quorum or a heartbeat means no.",
                         "PD shows a failed store as Up for 20 s, so a yes waits up to 15 s for a"
-                                + " new heartbeat of each other store.")
+                                + " new heartbeat of each other store. If the PD leader has"
+                                + " not yet heard"
+                                + " from a store or a region, as after an election, the"
+                                + " command waits"
+                                + " as long for that heartbeat.")
                 .example(EXAMPLE, "pdctl store ok-to-stop --label zone=z1");
     }
 
