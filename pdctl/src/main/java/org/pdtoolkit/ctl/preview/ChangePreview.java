@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.preview;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -123,7 +125,7 @@ public final class ChangePreview {
     }
 
     private static boolean recovers(Request request) {
-        return request.path().equals(PlacementRequests.API + "admin/unsafe/remove-failed-stores");
+        return request.path().equals(API + "admin/unsafe/remove-failed-stores");
     }
 
     private void addChanges(Object report) {

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.preview;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -122,7 +124,7 @@ public final class ClusterModel {
      * @throws RuntimeException if a value or a rule is invalid
      */
     void apply(Request request) {
-        String[] target = request.path().substring(PlacementRequests.API.length()).split("\\?", 2);
+        String[] target = request.path().substring(API.length()).split("\\?", 2);
         List<String> path = List.of(target[0].split("/", -1));
         String query = target.length > 1 ? target[1] : "";
         Object body = request.body() == null ? null : Json.parse(request.body());
@@ -217,7 +219,9 @@ public final class ClusterModel {
             String id = Json.text(item, "id");
             String group = Json.text(item, "group_id");
             if (resource.equals("rule_group")) {
-                change.setGroup(new RuleGroup(id, number(item, "index"), flag(item, "override")));
+                change.setGroup(
+                        new RuleGroup(
+                                id, JsonNumbers.signed(item, "index"), flag(item, "override")));
             } else if (resource.equals("placement-rule")) {
                 change.setBundle(
                         group(item),
@@ -239,12 +243,8 @@ public final class ClusterModel {
     private static RuleGroup group(Object bundle) {
         return new RuleGroup(
                 Json.text(bundle, "group_id"),
-                number(bundle, "group_index"),
+                JsonNumbers.signed(bundle, "group_index"),
                 flag(bundle, "group_override"));
-    }
-
-    private static long number(Object json, String name) {
-        return Json.field(json, name) == null ? 0 : Long.parseLong(Json.text(json, name));
     }
 
     private static boolean flag(Object json, String name) {

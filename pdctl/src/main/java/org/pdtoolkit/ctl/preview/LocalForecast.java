@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.preview;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -223,7 +225,7 @@ final class LocalForecast {
     }
 
     private Object get(String what, String path) {
-        return client.json("get " + what, PlacementRequests.API + path);
+        return client.json("get " + what, API + path);
     }
 
     private List<?> list(String what, String path) {

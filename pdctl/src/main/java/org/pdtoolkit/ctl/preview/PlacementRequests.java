@@ -1,12 +1,13 @@
 package org.pdtoolkit.ctl.preview;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.client.Request;
 
 /** Recognizes the write requests that a forecast takes into account. */
 public final class PlacementRequests {
-    public static final String API = "/pd/api/v1/";
 
     private static final Pattern PLACEMENT =
             Pattern.compile(

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.preview;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -46,7 +48,7 @@ public final class RuleCheck {
         List<Object> bundles = new ArrayList<>();
         client.read(
                 "get the placement rules",
-                PlacementRequests.API + "config/placement-rule",
+                API + "config/placement-rule",
                 body -> {
                     bundles.clear();
                     try (JsonParser parser = new JsonFactory().createParser(body)) {

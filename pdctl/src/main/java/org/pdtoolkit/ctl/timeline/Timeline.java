@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.timeline;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,7 +37,6 @@ public final class Timeline {
     /** An end for a period that includes the events of a member whose clock is ahead. */
     public static final Instant OPEN_END = Instant.parse("9999-01-01T00:00:00Z");
 
-    private static final String API = "/pd/api/v1/";
     private static final int PAGE_EVENTS_MAX = 10_000;
     private static final int AUDIT_FIRST_PAGE = 100;
     private static final int AUDIT_KEPT_MAX = 2_000;

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.bundle;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,13 +44,13 @@ final class ListReplies {
                     .orElse(null);
         }
         if (route.matches("config/placement-rule/[^/]+")) {
-            return recordings.find(RequestKey.API + "config/placement-rule");
+            return recordings.find(API + "config/placement-rule");
         }
         if (route.matches("config/rules/group/[^/]+|config/rule/[^/]+/[^/]+")) {
-            return recordings.find(RequestKey.API + "config/rules");
+            return recordings.find(API + "config/rules");
         }
         if (route.matches("config/rule_group/[^/]+")) {
-            return recordings.find(RequestKey.API + "config/rule_groups");
+            return recordings.find(API + "config/rule_groups");
         }
         return route.matches(KEYSPACES + "/(id/)?[^/]+") ? recordings.find(KEYSPACES) : null;
     }

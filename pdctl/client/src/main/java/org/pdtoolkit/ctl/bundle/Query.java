@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.bundle;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -9,16 +11,15 @@ import java.util.List;
 /**
  * A request path, split at the question mark.
  *
- * @param route the path, without {@link RequestKey#API} if it starts with that
+ * @param route the path, without {@link org.pdtoolkit.ctl.client.PdClient#API} if it starts with
+ *     that
  * @param parameters the percent-encoded {@code name=value} pairs
  */
 record Query(String route, List<String> parameters) {
     static Query of(String path) {
         String[] parts = path.split("\\?", 2);
         return new Query(
-                parts[0].startsWith(RequestKey.API)
-                        ? parts[0].substring(RequestKey.API.length())
-                        : parts[0],
+                parts[0].startsWith(API) ? parts[0].substring(API.length()) : parts[0],
                 parts.length == 1 ? List.of() : List.of(parts[1].split("&", -1)));
     }
 

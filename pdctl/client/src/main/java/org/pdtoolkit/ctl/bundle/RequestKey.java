@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.bundle;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +18,6 @@ import org.pdtoolkit.ctl.client.Request;
  * @param message the gRPC request in hex; empty for HTTP, whose request bodies are only filters
  */
 public record RequestKey(String member, String path, String message) {
-    static final String API = "/pd/api/v1/";
     static final String HISTORY = API + "history/";
     private static final String PROBE = "probe";
 

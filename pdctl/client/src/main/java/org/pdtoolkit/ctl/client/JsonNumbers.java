@@ -14,6 +14,15 @@ public final class JsonNumbers {
         }
     }
 
+    /**
+     * Returns a signed 64-bit field, or 0 if it is absent.
+     *
+     * @throws NumberFormatException if the field is not such a number
+     */
+    public static long signed(Object tree, String name) {
+        return Json.field(tree, name) == null ? 0 : Long.parseLong(Json.text(tree, name));
+    }
+
     /** Returns a numeric field, or {@code absent} if it is absent or not a number. */
     public static double decimal(Object tree, String name, double absent) {
         try {

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -44,7 +46,6 @@ public record ClusterState(
     /** A hot read or write region. */
     public record Hot(String region, String store, String kind, double rate) {}
 
-    private static final String API = "/pd/api/v1/";
     private static final String HEALTH = MemberHealth.PATH;
     private static final String STORES = API + "stores";
     private static final String STORE_LOADS = API + "hotspot/stores";

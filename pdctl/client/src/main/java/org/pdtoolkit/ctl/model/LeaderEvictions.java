@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +33,6 @@ public final class LeaderEvictions {
 
     /** The scheduler to which users add stores. */
     public static final String MANUAL = "evict-leader-scheduler";
-
-    private static final String API = "/pd/api/v1/";
 
     private static final List<Field> FIELDS =
             List.of(

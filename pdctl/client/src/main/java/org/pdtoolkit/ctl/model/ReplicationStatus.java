@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +21,6 @@ import org.pdtoolkit.schedule.replication.SiteReplication;
  * @param progress the share of the regions that have caught up in sync_recover
  */
 public record ReplicationStatus(SiteReplication mode, double progress) {
-    private static final String API = "/pd/api/v1/";
     private static final String DR = "dr-auto-sync";
 
     /** Reads the mode, which takes one request unless it is dr-auto-sync. */

@@ -37,22 +37,18 @@ public final class RuleJson {
         return new RuleInput(
                 Json.text(rule, "group_id").isEmpty() ? group : Json.text(rule, "group_id"),
                 Json.text(rule, "id"),
-                signed(rule, "index"),
+                JsonNumbers.signed(rule, "index"),
                 Json.text(rule, "override").equals("true"),
                 Json.text(rule, "start_key"),
                 Json.text(rule, "end_key"),
                 Json.text(rule, "role"),
                 Json.text(rule, "is_witness").equals("true"),
-                signed(rule, "count"),
+                JsonNumbers.signed(rule, "count"),
                 constraints,
                 strings(rule, "location_labels"),
                 Json.text(rule, "isolation_level"),
                 0,
                 0);
-    }
-
-    private static long signed(Object json, String name) {
-        return Json.field(json, name) == null ? 0 : Long.parseLong(Json.text(json, name));
     }
 
     private static List<String> strings(Object json, String name) {

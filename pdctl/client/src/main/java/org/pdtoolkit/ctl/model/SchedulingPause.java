@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -44,7 +46,6 @@ public record SchedulingPause(
     public static final List<String> CHECKERS =
             List.of("rule", "replica", "learner", "joint-state", "split", "merge", "affinity");
 
-    private static final String API = "/pd/api/v1/";
     private static final String NO_DELAY = "{\"delay\":0}";
 
     /** What is paused. */

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.model;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,7 +26,6 @@ import org.pdtoolkit.ctl.client.PdClient;
  * without a peer there. Only such pairs of stores count as {@link #unfinished}.
  */
 public final class StoreBalance {
-    private static final String API = "/pd/api/v1/";
 
     // The tolerances of the balance schedulers when tolerant-size-ratio is 0.
     private static final double TOLERANCE_RATIO = 0.005;

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.cluster;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +23,6 @@ import org.pdtoolkit.ctl.model.SchedulingPause;
 
 /** The subcommands of {@code maintenance} that resolve findings of {@code doctor}. */
 final class MaintenanceActions {
-    private static final String API = "/pd/api/v1/";
     private static final String SERVICE = "etcdserverpb.Maintenance/";
     private static final List<String> MARKERS = List.of("snapshot-recovering", "pitr-restore-mode");
     private static final List<String> CHECKERS = SchedulingPause.CHECKERS;

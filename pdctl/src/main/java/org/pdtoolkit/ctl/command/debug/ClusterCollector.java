@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.debug;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -47,7 +49,6 @@ import org.pdtoolkit.ctl.tidb.Tidb;
  * bundle has exactly the responses that they need under {@code --bundle}.
  */
 final class ClusterCollector {
-    private static final String API = "/pd/api/v1/";
     private static final Duration LARGE_RESPONSE = Duration.ofSeconds(60);
     private static final int PAGE_REGIONS = 10_240;
     private static final int TIMEOUTS_MAX = 2;

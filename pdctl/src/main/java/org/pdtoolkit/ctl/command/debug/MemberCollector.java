@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.debug;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.io.OutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +35,6 @@ import org.pdtoolkit.ctl.model.ServerProgram;
 final class MemberCollector {
     static final String SEARCH_LOG = "diagnosticspb.Diagnostics/search_log";
 
-    private static final String API = "/pd/api/v1/";
     private static final long FILE_BYTES_MAX = 64 << 20;
     private static final int EVENT_PAGES_MAX = 100;
     private static final Duration HOT_HISTORY = Duration.ofDays(7);

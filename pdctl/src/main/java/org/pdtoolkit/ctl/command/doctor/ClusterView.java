@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,7 +29,6 @@ import org.pdtoolkit.ctl.text.Words;
 
 /** What several checks need to know about the cluster, and the clients to ask for more. */
 final class ClusterView {
-    static final String API = "/pd/api/v1/";
 
     /** Some region checks make the leader scan all regions. */
     private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(60);

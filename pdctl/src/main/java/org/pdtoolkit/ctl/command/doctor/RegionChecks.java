@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -229,8 +231,7 @@ final class RegionChecks {
         }
         List<Long> used = new ArrayList<>(stores.states().keySet());
         for (String path : List.of("regions/version?limit=64", "regions/confver?limit=64")) {
-            String body =
-                    cluster.client().get("get the newest regions", ClusterView.API + path).body();
+            String body = cluster.client().get("get the newest regions", API + path).body();
             for (Region region : RegionScan.list(body)) {
                 used.add(region.id());
                 region.peers().forEach(peer -> used.add(peer.id()));
@@ -259,7 +260,7 @@ final class RegionChecks {
                     "raise the allocator at once, well above "
                             + highest
                             + ": under "
-                            + ClusterView.API
+                            + API
                             + "admin, POST cluster/markers/snapshot-recovering, POST"
                             + " {\"id\":\"N\"} to base-alloc-id, and DELETE the marker");
         } else {

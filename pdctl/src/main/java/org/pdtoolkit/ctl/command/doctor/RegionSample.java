@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -18,17 +20,17 @@ import org.pdtoolkit.ctl.client.PdClient;
 record RegionSample(long count, List<Long> ids) {
     private static final int IDS_MAX = 5;
 
-    /** Reads an endpoint under {@link ClusterView#API}. PD writes the count before the regions. */
+    /**
+     * Reads an endpoint under {@link org.pdtoolkit.ctl.client.PdClient#API}. PD writes the count
+     * before the regions.
+     */
     static RegionSample read(PdClient client, String path) {
         return read(client, path, IDS_MAX);
     }
 
     static RegionSample read(PdClient client, String path, int idsMax) {
         RegionSample[] sample = new RegionSample[1];
-        client.read(
-                "check the regions",
-                ClusterView.API + path,
-                body -> sample[0] = parse(body, idsMax));
+        client.read("check the regions", API + path, body -> sample[0] = parse(body, idsMax));
         return sample[0];
     }
 

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +73,7 @@ final class SchedulingChecks {
                                                     + " in SQL (ALTER TABLE ... ATTRIBUTES)")
                             .orElse(
                                     "delete the rule with DELETE "
-                                            + ClusterView.API
+                                            + API
                                             + "config/region-label/rule/"
                                             + ApiCommands.segment(pause.name())));
         }

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,10 +76,7 @@ final class UrlChecks {
     }
 
     private void clientUrls() {
-        cluster.askEach(
-                        client ->
-                                client.getLocal("get the configuration", ClusterView.API + "config")
-                                        .body())
+        cluster.askEach(client -> client.getLocal("get the configuration", API + "config").body())
                 .forEach(this::checkMember);
         List<String> local = new ArrayList<>();
         int started = 0;

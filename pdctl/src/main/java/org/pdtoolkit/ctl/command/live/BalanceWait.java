@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.live;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -27,7 +29,6 @@ import org.pdtoolkit.ctl.model.TemporarySettings;
  * progress for several rounds, and {@link StoreBalance} finds no move that they have missed.
  */
 final class BalanceWait implements WaitCommand.Condition {
-    private static final String API = "/pd/api/v1/";
 
     /** More than two rounds of an idle scheduler, which runs every 5 s. */
     private static final long QUIET_MILLIS = 12_000;

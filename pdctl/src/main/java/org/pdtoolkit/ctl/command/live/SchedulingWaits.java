@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.live;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +27,6 @@ import org.pdtoolkit.ctl.text.Words;
 /** {@code wait idle} and {@code wait store}: wait for scheduling to finish. */
 final class SchedulingWaits {
     private static final List<String> STATES = List.of("Up", "Offline", "Tombstone");
-    private static final String API = "/pd/api/v1/";
     private static final Duration REFRESH = Duration.ofSeconds(5);
     private static final Duration ESTIMATE_MAX = Duration.ofDays(365);
     private static final String RECOVER =

@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.command.migrate;
 
+import static org.pdtoolkit.ctl.client.PdClient.API;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +44,6 @@ final class ClusterRecord {
     static final String SCHEDULERS = "schedulers";
     static final String SCHEDULER_SETTINGS = "scheduler settings";
 
-    private static final String API = "/pd/api/v1/";
     private static final String GROUPS_API = "/resource-manager/api/v1/config/groups";
     private static final String KEYSPACES_API = "/pd/api/v2/keyspaces?limit=1000&page_token=";
     private static final int LOGICAL_BITS = 18;
