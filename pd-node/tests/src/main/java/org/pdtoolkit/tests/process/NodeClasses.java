@@ -11,29 +11,32 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
-import org.pdtoolkit.tests.support.Await;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 
 /**
  * The class path of test nodes, and a class-data archive that cuts their startup CPU time to a
  * third. The test suite starts hundreds of nodes.
  *
- * <p>The JVM can archive only classes from jars. Nodes start without the archive if archiving
- * fails, or if the modules are directories, as in an IDE, unless the system property {@code
- * test.packaged} says that the jars are current.
+ * <p>The archive has the classes that {@code scripts/class-data} recorded. Nodes start without it
+ * if that script has not run, or if archiving fails. The JVM can archive only classes from jars, so
+ * there is none either if the modules are directories, as in an IDE, unless the system property
+ * {@code test.packaged} says that the jars are current.
  */
 public final class NodeClasses {
     static final String MAIN = "org.pdtoolkit.server.Main";
     private static final Duration PATIENCE = Duration.ofSeconds(120);
-    private static final Path FOLDER = Path.of("target", "classes-of-nodes").toAbsolutePath();
-    private static final List<String> FLAGS = flags(List.of(), FOLDER);
+    private static final Path DIST = distribution();
+    private static final Path RECORDED = DIST.resolve("pd-node.classes");
+    private static final List<String> FLAGS =
+            flags(List.of(), Path.of("target", "classes-of-nodes").toAbsolutePath());
 
     private NodeClasses() {}
 
@@ -53,7 +56,10 @@ public final class NodeClasses {
         boolean packaged =
                 Boolean.getBoolean("test.packaged")
                         || all.stream().anyMatch(entry -> entry.contains("pd-server-"));
-        if (packaged && !jars.isEmpty()) {
+        if (!packaged || jars.isEmpty()) {
+            return List.of("-cp", classPath(first, all));
+        }
+        if (Files.exists(RECORDED)) {
             try {
                 return List.of(
                         "-Xlog:cds*=off",
@@ -64,22 +70,24 @@ public final class NodeClasses {
                 System.err.println("starting nodes without a class-data archive: " + e);
             }
         }
-        return List.of("-cp", classPath(first, all));
+        return List.of("-cp", classPath(first, jars));
+    }
+
+    private static Path distribution() {
+        try {
+            URI tests =
+                    NodeClasses.class.getProtectionDomain().getCodeSource().getLocation().toURI();
+            return Path.of(tests).resolve("../../../server/target/dist").normalize();
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /**
      * Returns the jars of the distribution, with this project's jars before the third-party ones.
      */
     private static List<String> ofProduct() {
-        Path lib;
-        try {
-            URI tests =
-                    NodeClasses.class.getProtectionDomain().getCodeSource().getLocation().toURI();
-            lib = Path.of(tests).resolve("../../../server/target/dist/lib").normalize();
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException(e);
-        }
-        File[] jars = lib.toFile().listFiles();
+        File[] jars = DIST.resolve("lib").toFile().listFiles();
         return jars == null
                 ? List.of()
                 : Stream.of(jars)
@@ -112,7 +120,6 @@ public final class NodeClasses {
                             + jar.hashCode()
                             + content.getValue();
         }
-        Path list = Files.createDirectories(FOLDER).resolve(Long.toHexString(version) + ".classes");
         Path archive = Files.createDirectories(folder).resolve(Long.toHexString(version) + ".jsa");
         try (FileChannel file =
                         FileChannel.open(
@@ -121,9 +128,7 @@ public final class NodeClasses {
                                 StandardOpenOption.WRITE);
                 FileLock lock = file.lock()) {
             if (lock.isValid() && !Files.exists(archive)) {
-                if (!Files.exists(list)) {
-                    Files.write(list, train(classPath(List.of(), product), folder));
-                }
+                Path list = Files.write(folder.resolve("list"), classes(product));
                 dump(classPath(first, product), list, archive);
             }
         }
@@ -131,52 +136,25 @@ public final class NodeClasses {
     }
 
     /**
-     * Returns the classes that members load while they lead, follow and serve requests. These cover
-     * most of what the tests need.
+     * Returns the recorded classes, followed by those that only some tests load: the other classes
+     * of this project and of H2.
      */
-    private static List<String> train(String classPath, Path folder) throws IOException {
-        Path work = Files.createTempDirectory(folder, "training");
-        Function<String, List<String>> recording =
-                name ->
-                        List.of(
-                                "-XX:DumpLoadedClassList=" + work.resolve(name + ".classes"),
-                                "-cp",
-                                classPath);
-        try (LocalCluster cluster =
-                new LocalCluster(List.of("file", "h2"), work, List.of(), recording)) {
-            cluster.start();
-            cluster.awaitLeader(PATIENCE);
-            try (KvWriter writer = new KvWriter(cluster.endpoints()).start();
-                    TsoClient client = new TsoClient(cluster.endpoints(), 0).start()) {
-                for (NodeProcess node : cluster.nodes()) {
-                    cluster.transferLeader(node.name(), PATIENCE);
+    private static List<String> classes(List<String> product) throws IOException {
+        Set<String> lines = new LinkedHashSet<>();
+        for (String jar : product) {
+            if (Path.of(jar).getFileName().toString().matches("(pd|storage|h2)-.*")) {
+                try (ZipFile zip = new ZipFile(jar)) {
+                    zip.stream()
+                            .map(ZipEntry::getName)
+                            .filter(name -> name.matches("org/[^-]*\\.class"))
+                            .forEach(name -> lines.add(name.substring(0, name.lastIndexOf('.'))));
                 }
-                Await.until(
-                        "answers",
-                        PATIENCE,
-                        () -> writer.acknowledged() > 100 && client.answered() > 0);
             }
-            cluster.nodes().forEach(NodeProcess::stop);
         }
-        List<String> verify = List.of("storage", "verify", work.resolve("pd2/data").toString());
-        try (NodeProcess tool =
-                new NodeProcess("tool", verify, work.resolve("log"), recording.apply("tool"))) {
-            tool.start();
-            tool.await((int) PATIENCE.toSeconds());
-        }
-        List<String> lines = new ArrayList<>();
-        for (String name : List.of("pd1", "pd2", "tool")) {
-            // Skip the entries that an earlier process's class list already contributed. Keep
-            // duplicates within one list, because each stands for a different lambda.
-            Set<String> known = Set.copyOf(lines);
-            Files.readAllLines(work.resolve(name + ".classes")).stream()
-                    .filter(line -> !line.contains(" source: "))
-                    // Strip the class ids that newer JVMs add; they are valid only within one list.
-                    .map(line -> line.split(" id: ", 2)[0])
-                    .filter(line -> !known.contains(line))
-                    .forEach(lines::add);
-        }
-        return lines;
+        // Equal lines in the recording stand for different lambdas, so they all stay.
+        List<String> recorded = Files.readAllLines(RECORDED);
+        recorded.forEach(lines::remove);
+        return Stream.concat(recorded.stream(), lines.stream()).toList();
     }
 
     private static void dump(String classPath, Path list, Path archive) throws IOException {
