@@ -6,9 +6,6 @@ import static org.pdtoolkit.server.ReleasedCluster.at;
 import static org.pdtoolkit.server.ReleasedCluster.list;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.tools.storage.Tool;
 import org.pdtoolkit.wire.JsonTree;
 
@@ -96,15 +94,14 @@ class HistoryDataTest {
         String query =
                 "{\"end_time\":%s,\"is_leaders\":[true],\"is_learners\":[false]}"
                         .formatted(Long.MAX_VALUE);
-        HttpRequest request =
-                HttpRequest.newBuilder(
-                                URI.create(node.url() + "/pd/api/v1/hotspot/regions/history"))
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .header("PD-Allow-follower-handle", "true")
-                        .method("GET", HttpRequest.BodyPublishers.ofString(query))
-                        .build();
         HttpResponse<String> response =
-                HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+                TestHttp.plain()
+                        .send(
+                                "GET",
+                                node.url() + "/pd/api/v1/hotspot/regions/history",
+                                query,
+                                "PD-Allow-follower-handle",
+                                "true");
         assertEquals(200, response.statusCode(), response.body());
         return list(JsonTree.parse(Bytes.utf8(response.body())), "history_hot_region");
     }

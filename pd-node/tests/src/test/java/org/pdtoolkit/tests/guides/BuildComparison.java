@@ -4,10 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +21,7 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.tests.process.Pdctl;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
@@ -54,8 +51,7 @@ final class BuildComparison {
 
     private final GuideHost host;
     private final Path release;
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final TestHttp http = TestHttp.plain();
 
     /** The release's features that this build has not shown so far, by probe. */
     private final Map<String, Set<String>> missing = new TreeMap<>();
@@ -194,16 +190,7 @@ final class BuildComparison {
     }
 
     private HttpResponse<String> get(String path) {
-        try {
-            return http.send(
-                    HttpRequest.newBuilder(URI.create(leader + path)).timeout(Await.LIMIT).build(),
-                    HttpResponse.BodyHandlers.ofString());
-        } catch (IOException e) {
-            throw new UncheckedIOException(GET + path, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
+        return http.get(leader + path);
     }
 
     private static List<String> lines(String name) throws IOException {

@@ -8,9 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,7 +32,7 @@ import org.pdtoolkit.tests.process.NodeClasses;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.Pdctl;
 import org.pdtoolkit.tests.process.WovenJar;
-import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.TestHttp;
 
 /**
  * A {@link GuideHost} with three members, with or without mutual TLS, and the means to seed faults
@@ -52,7 +49,7 @@ final class FaultyHost implements AutoCloseable {
     private final X509Bundle authority;
     private final Map<String, String> environment = new HashMap<>();
 
-    private final HttpClient http;
+    private final TestHttp http;
 
     FaultyHost(Path directory, boolean tls) throws Exception {
         this.directory = directory;
@@ -67,7 +64,6 @@ final class FaultyHost implements AutoCloseable {
                         .buildSelfSigned();
         environment.put("HOME", directory.resolve("home").toString());
         environment.put("PD_ADDR", String.join(",", url(1), url(2), url(3)));
-        HttpClient.Builder client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
         if (tls) {
             host.write("/etc/pd-node/ca.crt", authority.getCertificatePEM());
             SSLContext context = SSLContext.getInstance("TLS");
@@ -75,12 +71,13 @@ final class FaultyHost implements AutoCloseable {
                     issue("admin", YEAR).toKeyManagerFactory().getKeyManagers(),
                     new TrustManager[] {authority.toTrustManager()},
                     null);
-            client.sslContext(context);
+            http = TestHttp.tls(context);
             environment.put("CA_PATH", host.local("/etc/pd-node/ca.crt"));
             environment.put("CERT_PATH", host.local("/etc/pd-node/admin.crt"));
             environment.put("KEY_PATH", host.local("/etc/pd-node/admin.key"));
+        } else {
+            http = TestHttp.plain();
         }
-        http = client.build();
 
         installPrograms();
     }
@@ -280,14 +277,8 @@ final class FaultyHost implements AutoCloseable {
     }
 
     /** Sends a request to pd1, for what pdctl has no command. */
-    HttpResponse<String> send(String method, String path, String body)
-            throws IOException, InterruptedException {
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(url(1) + path))
-                        .timeout(Await.LIMIT)
-                        .method(method, HttpRequest.BodyPublishers.ofString(body))
-                        .build();
-        return http.send(request, HttpResponse.BodyHandlers.ofString());
+    HttpResponse<String> send(String method, String path, String body) {
+        return http.send(method, url(1) + path, body);
     }
 
     /** Like {@link #send}, for a request that must succeed. */

@@ -7,16 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +23,7 @@ import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Elections;
+import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Tests the audit log of real members, and checks their responses against the API description. */
@@ -64,7 +62,7 @@ class AuditProcessTest {
             """;
 
     @TempDir private Path directory;
-    private HttpClient http = HttpClient.newHttpClient();
+    private TestHttp http = TestHttp.plain();
 
     /** The URL of the member that receives the requests. */
     private String url;
@@ -119,12 +117,7 @@ class AuditProcessTest {
                         .ecp256()
                         .subject("CN=night shift")
                         .buildIssuedBy(certificates.authority());
-        http =
-                HttpClient.newBuilder()
-                        .sslContext(
-                                new Certificates(certificates.authority(), operator)
-                                        .clientContext())
-                        .build();
+        http = TestHttp.tls(new Certificates(certificates.authority(), operator).clientContext());
         try (LocalCluster cluster =
                 new LocalCluster(
                         List.of("file", "file"),
@@ -242,7 +235,7 @@ class AuditProcessTest {
                 () -> {
                     try {
                         return send("GET " + path).body().contains(text);
-                    } catch (CompletionException notUp) {
+                    } catch (UncheckedIOException notUp) {
                         return false;
                     }
                 });
@@ -250,17 +243,13 @@ class AuditProcessTest {
 
     private HttpResponse<String> send(String line) {
         String[] words = line.split(" ", 3);
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(url + words[1].replaceFirst("^v", "/pd/api/v")))
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .timeout(Await.LIMIT)
-                        .header("X-Caller-User", "an%20operator")
-                        .header("X-Forwarded-Certificate-Name", "forged")
-                        .method(
-                                words[0],
-                                HttpRequest.BodyPublishers.ofString(
-                                        words.length > 2 ? words[2] : ""))
-                        .build();
-        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+        return http.send(
+                words[0],
+                url + words[1].replaceFirst("^v", "/pd/api/v"),
+                words.length > 2 ? words[2] : "",
+                "X-Caller-User",
+                "an%20operator",
+                "X-Forwarded-Certificate-Name",
+                "forged");
     }
 }

@@ -5,10 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 import org.pdtoolkit.wire.metapb.Peer;
@@ -40,8 +37,7 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
  */
 class ContainmentProcessTest {
     private static final String API = "/pd/api/v1/";
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final TestHttp HTTP = TestHttp.plain();
 
     /** The maximum number of partitions of a TiDB table. */
     private static final int PARTITIONS = 8_192;
@@ -114,25 +110,9 @@ class ContainmentProcessTest {
                 "/pd/" + Long.toUnsignedString(header.getClusterId()) + "/" + path);
     }
 
-    private static HttpRequest request(String url, String method, String body) {
-        return HttpRequest.newBuilder(URI.create(url))
-                .timeout(Await.LIMIT)
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
-    }
-
     /** Sends an HTTP request and returns the response status and body, separated by a space. */
     private static String send(String url, String method) {
-        try {
-            HttpResponse<String> response =
-                    HTTP.send(request(url, method, ""), HttpResponse.BodyHandlers.ofString());
-            return response.statusCode() + " " + response.body();
-        } catch (IOException e) {
-            return "0 " + e;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        return HTTP.outcome(method, url, "");
     }
 
     /** Sends a request, and retries while the leader is unavailable on a busy machine. */
@@ -261,7 +241,10 @@ class ContainmentProcessTest {
         String leader = cluster.awaitLeader(Await.LIMIT);
         String url = cluster.clientUrl(leader) + API + "config/region-label/rules";
         CompletableFuture<HttpResponse<String>> patch =
-                HTTP.sendAsync(request(url, "PATCH", body), HttpResponse.BodyHandlers.ofString());
+                HTTP.client()
+                        .sendAsync(
+                                TestHttp.request("PATCH", url, body).build(),
+                                HttpResponse.BodyHandlers.ofString());
         try (EtcdSession etcd = EtcdSession.anonymous(cluster.clientUrl(leader))) {
             Await.until(
                     "the first applied batch",

@@ -10,8 +10,7 @@ import io.grpc.stub.AbstractStub;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
+import java.io.UncheckedIOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -40,6 +38,7 @@ import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
 import org.pdtoolkit.wire.meta_storagepb.PutRequest;
@@ -130,7 +129,7 @@ class DebugBundleProcessTest {
     private final int port = Ports.free(5);
     private final String url = url(0);
     private TlsFiles tls;
-    private HttpClient http;
+    private TestHttp http;
     private String authorization;
 
     @AfterEach
@@ -200,7 +199,7 @@ class DebugBundleProcessTest {
     private void writeFiles() throws Exception {
         Certificates certificates = Certificates.issue();
         tls = certificates.files(directory, true);
-        http = HttpClient.newBuilder().sslContext(certificates.clientContext()).build();
+        http = TestHttp.tls(certificates.clientContext());
         secrets.put("node.key", privatePart(certificates.node()));
         for (String name : List.of("staff", "tikv")) {
             X509Bundle client =
@@ -622,23 +621,18 @@ class DebugBundleProcessTest {
     private String get(String path) {
         try {
             return send("GET", "/pd/api/" + path, "");
-        } catch (CompletionException notUp) {
+        } catch (UncheckedIOException notUp) {
             return notUp.toString();
         }
     }
 
     /** Returns the status and the body. */
     private String send(String method, String path, String body) {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(url + path))
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .timeout(Await.LIMIT)
-                        .method(method, HttpRequest.BodyPublishers.ofString(body));
+        HttpRequest.Builder request = TestHttp.request(method, url + path, body);
         if (authorization != null) {
             request.header("Authorization", authorization);
         }
-        HttpResponse<String> response =
-                http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join();
+        HttpResponse<String> response = http.send(request);
         return response.statusCode() + " " + response.body();
     }
 }

@@ -3,9 +3,6 @@ package org.pdtoolkit.tests.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.TestHttp;
 
 /** Tests local TSO under load, with real processes in three datacentres. */
 class LocalTsoProcessTest {
@@ -86,12 +84,8 @@ class LocalTsoProcessTest {
                         .findFirst()
                         .orElseThrow();
         String page = "/pd/api/v1/tso/allocator/transfer/" + to + "?dcLocation=" + datacentre;
-        HttpRequest order =
-                HttpRequest.newBuilder(URI.create(cluster.clientUrls().get(0) + page))
-                        .POST(HttpRequest.BodyPublishers.noBody())
-                        .build();
         HttpResponse<String> ordered =
-                HttpClient.newHttpClient().send(order, HttpResponse.BodyHandlers.ofString());
+                TestHttp.plain().send("POST", cluster.clientUrls().get(0) + page, "");
         assertEquals(200, ordered.statusCode(), ordered.body());
         Await.until("transfer to " + to, () -> allocator(datacentre).equals(to));
         awaitAnswers();

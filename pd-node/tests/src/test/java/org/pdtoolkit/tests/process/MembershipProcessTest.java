@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -29,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.Member;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
@@ -47,7 +46,7 @@ class MembershipProcessTest {
 
     @TempDir Path directory;
 
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final TestHttp http = TestHttp.plain();
     private final Map<String, NodeProcess> nodes = new LinkedHashMap<>();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final List<TsoClient> clients = new ArrayList<>();
@@ -315,24 +314,19 @@ class MembershipProcessTest {
 
     private boolean removed(String name) {
         String url = endpoints.leaderUrl().orElse(clientUrl(name)) + "/pd/api/v1/members/name/";
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(url + name))
-                        .timeout(Duration.ofSeconds(CALL_SECONDS))
-                        .DELETE()
-                        .build();
+        HttpRequest.Builder request =
+                TestHttp.request("DELETE", url + name, "")
+                        .timeout(Duration.ofSeconds(CALL_SECONDS));
         try {
-            HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> answer = http.send(request);
             if (answer.statusCode() == 200) {
                 assertEquals("\"removed, pd: " + name + "\"\n", answer.body());
             }
             // Accept 404 too: an earlier attempt may have removed the member although its response
             // timed out.
             return answer.statusCode() == 200 || answer.statusCode() == 404;
-        } catch (IOException e) {
+        } catch (UncheckedIOException e) {
             return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
         }
     }
 }

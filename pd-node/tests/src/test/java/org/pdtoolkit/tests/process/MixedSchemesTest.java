@@ -13,10 +13,6 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,6 +30,7 @@ import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrantRequest;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrpc;
 import org.pdtoolkit.wire.etcdserverpb.LeaseTimeToLiveRequest;
@@ -56,7 +53,7 @@ class MixedSchemesTest {
     private final int base = Ports.free(7);
     private String host;
     private TlsFiles files;
-    private HttpClient http;
+    private TestHttp http;
 
     @BeforeEach
     void issueCertificate() throws Exception {
@@ -73,11 +70,7 @@ class MixedSchemesTest {
                         .buildIssuedBy(authority);
         Certificates certificates = new Certificates(authority, node);
         files = certificates.files(directory, true);
-        http =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .sslContext(certificates.clientContext())
-                        .build();
+        http = TestHttp.tls(certificates.clientContext());
     }
 
     private static Optional<String> ownAddress() throws IOException {
@@ -141,18 +134,7 @@ class MixedSchemesTest {
     /** Returns the status and the body, or the error. */
     private String get(String url) {
         nodes.forEach(node -> assertTrue(node.isAlive(), node::output));
-        try {
-            HttpResponse<String> response =
-                    http.send(
-                            HttpRequest.newBuilder(URI.create(url)).timeout(Await.LIMIT).build(),
-                            HttpResponse.BodyHandlers.ofString());
-            return response.statusCode() + " " + response.body();
-        } catch (IOException e) {
-            return e.toString();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
+        return http.outcome("GET", url, "");
     }
 
     private String awaitOk(String url) {

@@ -2,12 +2,8 @@ package org.pdtoolkit.tests.process;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.Store;
@@ -18,8 +14,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 
 /** A client of a {@link LocalCluster} that repeats nothing, so that it sees every failure. */
 final class PlainClient {
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final TestHttp http = TestHttp.plain();
     private final LocalCluster cluster;
 
     PlainClient(LocalCluster cluster) {
@@ -51,21 +46,6 @@ final class PlainClient {
 
     /** Returns the status and the body, separated by a space. */
     String send(String member, String method, String path, String body, String... headers) {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(cluster.clientUrl(member) + path))
-                        .timeout(Await.LIMIT)
-                        .method(method, HttpRequest.BodyPublishers.ofString(body));
-        if (headers.length > 0) {
-            request.headers(headers);
-        }
-        try {
-            HttpResponse<String> response =
-                    http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            return response.statusCode() + " " + response.body();
-        } catch (IOException e) {
-            return "0 " + e;
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+        return http.outcome(method, cluster.clientUrl(member) + path, body, headers);
     }
 }

@@ -2,11 +2,7 @@ package org.pdtoolkit.tests.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.NotifyListener;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.TestHttp;
 
 /** Runs a node whose log is a pipe that is never read. */
 @Tag("slow")
@@ -28,8 +25,7 @@ class StalledLogTest {
 
     @TempDir Path directory;
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final TestHttp http = TestHttp.plain();
     private final int port = Ports.free(2);
 
     @ParameterizedTest
@@ -70,13 +66,7 @@ class StalledLogTest {
         }
     }
 
-    private HttpResponse<String> send(String method, String path, String body)
-            throws IOException, InterruptedException {
-        return http.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                        .method(method, HttpRequest.BodyPublishers.ofString(body))
-                        .timeout(Await.LIMIT)
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+    private HttpResponse<String> send(String method, String path, String body) {
+        return http.send(method, "http://127.0.0.1:" + port + path, body);
     }
 }

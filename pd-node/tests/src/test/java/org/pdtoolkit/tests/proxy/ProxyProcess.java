@@ -1,6 +1,5 @@
 package org.pdtoolkit.tests.proxy;
 
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,13 +14,14 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.TestHttp;
 
 /** A proxy-mode node in a separate process, with an HTTP client for it. Thread-safe. */
 final class ProxyProcess implements AutoCloseable {
 
     private final NodeProcess process;
     private final String url;
-    private final HttpClient http;
+    private final TestHttp http;
     private final Path dataDir;
 
     /**
@@ -33,7 +33,7 @@ final class ProxyProcess implements AutoCloseable {
      */
     ProxyProcess(String name, Path directory, String scheme, HttpClient http, List<String> flags) {
         this.url = scheme + "://127.0.0.1:" + Ports.free(1);
-        this.http = http;
+        this.http = new TestHttp(http);
         this.dataDir = directory.resolve(name).resolve("data");
         List<String> arguments =
                 new ArrayList<>(
@@ -98,15 +98,7 @@ final class ProxyProcess implements AutoCloseable {
     }
 
     HttpResponse<String> send(HttpRequest.Builder request) {
-        try {
-            return http.send(
-                    request.timeout(Await.LIMIT).build(), HttpResponse.BodyHandlers.ofString());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
+        return http.send(request);
     }
 
     @Override

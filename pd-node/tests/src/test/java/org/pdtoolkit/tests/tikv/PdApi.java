@@ -3,15 +3,14 @@ package org.pdtoolkit.tests.tikv;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
+import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.TestHttp;
 
 /** Calls the HTTP API of the current leader, and retries while there is none. */
 final class PdApi {
@@ -20,8 +19,7 @@ final class PdApi {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final LocalCluster cluster;
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final TestHttp http = TestHttp.plain();
 
     PdApi(LocalCluster cluster) {
         this.cluster = cluster;
@@ -51,20 +49,12 @@ final class PdApi {
 
     /** Sends one request to any server; returns the body if the status is 200. */
     Optional<String> send(String method, String url, String body) {
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(url))
-                        .timeout(REQUEST_TIMEOUT)
-                        .method(method, HttpRequest.BodyPublishers.ofString(body))
-                        .build();
         try {
             HttpResponse<String> response =
-                    http.send(request, HttpResponse.BodyHandlers.ofString());
+                    http.send(TestHttp.request(method, url, body).timeout(REQUEST_TIMEOUT));
             return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
-        } catch (IOException e) {
+        } catch (UncheckedIOException e) {
             return Optional.empty();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
         }
     }
 }

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.TestHttp;
 
 /** One tidb-server on loopback, with the playground's configuration. Needs the mysql client. */
 final class TidbProcess implements AutoCloseable {
@@ -24,8 +22,7 @@ final class TidbProcess implements AutoCloseable {
     private static final Duration BOOTSTRAP_TIMEOUT = Duration.ofMinutes(10);
 
     private final int port = Ports.free(2);
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final TestHttp http = TestHttp.plain();
     private final Process process;
 
     TidbProcess(String binary, Path directory, List<String> pdUrls) throws IOException {
@@ -59,18 +56,14 @@ final class TidbProcess implements AutoCloseable {
                     assertTrue(process.isAlive(), "TiDB has exited; see its log");
                     try {
                         return get("/status").statusCode() == 200;
-                    } catch (IOException notListening) {
+                    } catch (UncheckedIOException notListening) {
                         return false;
                     }
                 });
     }
 
-    HttpResponse<String> get(String path) throws IOException, InterruptedException {
-        return http.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (port + 1) + path))
-                        .timeout(Await.LIMIT)
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+    HttpResponse<String> get(String path) {
+        return http.get("http://127.0.0.1:" + (port + 1) + path);
     }
 
     /** Runs statements that must succeed, and returns the rows with tabs between the columns. */
