@@ -20,6 +20,7 @@ import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
 /**
  * The state of an operator under construction: the remaining changes and the steps built so far.
@@ -235,6 +236,7 @@ final class OperatorDraft {
         StoreRegions regions = cluster.regions().onStore(storeId);
         return new double[] {
             roles.get(storeId) == Rule.Role.LEADER ? 1 : 0,
+            forcedLeader && !runs(storeId) ? 0 : 1,
             up(storeId) ? 1 : 0,
             storeId == currentLeader ? 1 : 0,
             toPromote.containsKey(storeId) ? 0 : 1,
@@ -242,6 +244,12 @@ final class OperatorDraft {
             -regions.count(StoreRegions.Part.LEADER) / weight,
             -regions.sizeMib(StoreRegions.Part.LEADER) / weight
         };
+    }
+
+    /** Returns whether the store is connected, and is not about to be stopped. */
+    private boolean runs(long storeId) {
+        return cluster.assess(storeId).connected()
+                && !cluster.assess(storeId).is(State.MAINTENANCE);
     }
 
     boolean up(long storeId) {

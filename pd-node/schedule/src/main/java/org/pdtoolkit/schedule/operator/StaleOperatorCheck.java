@@ -1,6 +1,8 @@
 package org.pdtoolkit.schedule.operator;
 
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -36,6 +38,10 @@ final class StaleOperatorCheck {
         if (current instanceof AddLearner add && closedToPeers(add.peer().storeId())) {
             return CancelReason.STORE_UNAVAILABLE;
         }
+        if (current instanceof TransferLeader && needsNoTransfer(operator, region)) {
+            operator.info("stale-reason", "the leader has changed to a voter that stays");
+            return CancelReason.STALE_STATUS;
+        }
         if (!TargetCheck.chosenByPd(operator)) {
             // Do not cancel an admin operator because of an unreachable store: the administrator
             // may know that the store will return.
@@ -57,6 +63,19 @@ final class StaleOperatorCheck {
             }
         }
         return null;
+    }
+
+    /**
+     * Returns whether the region can leave the joint state under its present leader. The operator's
+     * transfer may have a target that is only acceptable as a last resort.
+     */
+    private static boolean needsNoTransfer(Operator operator, Region region) {
+        Peer leader = region.leader() == null ? null : region.peer(region.leader().id());
+        return operator.description().equals(OperatorFactory.LEAVE_JOINT_STATE)
+                && leader != null
+                && leader.role() != PeerRole.DEMOTING_VOTER
+                && !leader.isLearner()
+                && !leader.witness();
     }
 
     /** Returns whether the step would give a leader or a new peer to a store in maintenance. */
