@@ -5,8 +5,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.gc.Barrier;
+import org.pdtoolkit.cluster.gc.Blocker;
 import org.pdtoolkit.cluster.gc.GcHolds;
 import org.pdtoolkit.cluster.gc.GcScope;
 import org.pdtoolkit.cluster.gc.SafePoints;
@@ -22,6 +25,8 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 final class GcClient extends AuditedClient {
     /** More barriers than the 128 operations that one transaction may have. */
     private static final int BURST = 130;
+
+    private static final long TTL_SECONDS_MAX = 20;
 
     private final ServerInvariants invariants;
 
@@ -132,7 +137,10 @@ final class GcClient extends AuditedClient {
                                                 safePoints(request)
                                                         .advanceTxnSafePoint(keyspace, now)),
                 (advance, failure) -> {
-                    if (failure == null) {
+                    if (failure == null
+                            && advance.blocker().filter(this::outlivesItsTtl).isPresent()) {
+                        deleteAndCollect(keyspace, advance.blocker().get());
+                    } else if (failure == null) {
                         invariants.gc.onRequested(advance.reached());
                         request(
                                 "advance GC safe point",
@@ -142,6 +150,41 @@ final class GcClient extends AuditedClient {
                                 (done, refused) -> pollAllKeyspaces());
                     }
                 });
+    }
+
+    /**
+     * Returns whether the leader's clock gives a barrier more time than any client asked for. That
+     * clock is then behind the one that computed the expiry, by up to hours.
+     */
+    private boolean outlivesItsTtl(Blocker blocker) {
+        ServerProcess leader = members.leader();
+        return leader != null
+                && blocker.expirySeconds() != Barrier.NEVER
+                && blocker.expirySeconds() > leader.wallMillis() / 1_000 + TTL_SECONDS_MAX + 1;
+    }
+
+    /** Deletes a barrier as an administrator would, and collects again. */
+    private void deleteAndCollect(long keyspace, Blocker blocker) {
+        boolean global = blocker.kind() == Blocker.Kind.GLOBAL_BARRIER;
+        world.count("gc.barrier outlived its TTL");
+        delete(
+                new Key(global ? GcInvariants.GLOBAL : keyspace, blocker.id()),
+                failure -> {
+                    if (failure == null) {
+                        collectUpToNow(keyspace);
+                    }
+                });
+    }
+
+    private void delete(Key key, Consumer<Throwable> then) {
+        invariants.gc.release(key);
+        request(
+                "delete barrier",
+                request ->
+                        key.keyspace() == GcInvariants.GLOBAL
+                                ? safePoints(request).deleteGlobalBarrier(key.id())
+                                : safePoints(request).deleteBarrier(key.keyspace(), key.id()),
+                (deleted, failure) -> then.accept(failure));
     }
 
     private void pollAllKeyspaces() {
@@ -179,17 +222,11 @@ final class GcClient extends AuditedClient {
         }
         Bytes id = idleIds.remove(world.random.nextInt(idleIds.size()));
         Key key = new Key(world.chance(0.2) ? GcInvariants.GLOBAL : anyKeyspace(), id);
-        invariants.gc.release(key);
         if (world.chance(0.75)) {
-            setBarrier(key, recent(), world.between(1, 20));
+            invariants.gc.release(key);
+            setBarrier(key, recent(), world.between(1, TTL_SECONDS_MAX));
         } else {
-            request(
-                    "delete barrier",
-                    request ->
-                            key.keyspace() == GcInvariants.GLOBAL
-                                    ? safePoints(request).deleteGlobalBarrier(id)
-                                    : safePoints(request).deleteBarrier(key.keyspace(), id),
-                    (deleted, failure) -> onOutcome(id, failure));
+            delete(key, failure -> onOutcome(id, failure));
         }
     }
 
