@@ -145,6 +145,13 @@ final class LogReplay {
 
     /** Checks that no entries are missing. Called after all segments have been replayed. */
     void finish() {
+        if (baseIndex < 0 || index.first() <= baseIndex) {
+            throw Fuse.corrupt(
+                    file,
+                    0,
+                    "a log that is compacted to index " + baseIndex,
+                    "an index in [0, " + index.last() + "]");
+        }
         if (index.first() > baseIndex + 1) {
             throw Fuse.corrupt(
                     file,

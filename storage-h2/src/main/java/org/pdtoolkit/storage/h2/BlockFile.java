@@ -215,7 +215,7 @@ final class BlockFile implements AutoCloseable {
                     "nothing",
                     "a checkpoint record at the start of the journal");
         }
-        long marked = 0;
+        long shortest = 0;
         for (int i = 0; i < found.batches().size(); i++) {
             ByteBuffer batch = found.batches().get(i);
             try {
@@ -227,15 +227,13 @@ final class BlockFile implements AutoCloseable {
                         "an invalid size or number in batch " + (found.round() + i),
                         "a list of blocks");
             }
-            if (i == 0) {
-                marked = length;
-            }
+            shortest = i == 0 ? length : Math.min(shortest, length);
             journaled.keySet().removeIf(block -> block >= length);
         }
-        // Detect truncation. The file must be at least as long as the last checkpoint recorded,
-        // unless a crash interrupted a later checkpoint that was shrinking the file.
-        if (blocksInPlace < Math.min(marked, length)) {
-            throw Fuse.corrupt(path, channel.size(), "the end of the file", marked + " blocks");
+        // Detect truncation. A crash may have interrupted a checkpoint that was shrinking the file,
+        // which may have grown again since. The journal has all blocks beyond its shortest length.
+        if (blocksInPlace < shortest) {
+            throw Fuse.corrupt(path, channel.size(), "the end of the file", shortest + " blocks");
         }
         durableLength = length;
         fileBytes = channel.size();

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
@@ -108,6 +110,58 @@ class BlockFileTest {
             file.checkpoint();
         }
         assertEquals(BlockFile.HEADER + 2 * BlockFile.SLOT, Files.size(disk.path("/file")));
+    }
+
+    /** Writes six blocks, shrinks the file to two, and makes a checkpoint after each change. */
+    private static void growAndShrink(SimulatedDisk on) throws IOException {
+        try (BlockFile file = open(on)) {
+            write(file, 0, content(1, 6));
+            file.force();
+            file.checkpoint();
+            file.truncate(2 * BLOCK);
+            file.force();
+            file.checkpoint();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 6, 7})
+    void aFileGrowsAgainAfterACrashAtAnyStepOfShrinking(int blocks) throws IOException {
+        growAndShrink(disk);
+        for (int step = 1; step <= disk.steps(); step++) {
+            SimulatedDisk crashed = new SimulatedDisk();
+            crashed.losePowerAt(step);
+            assertThrows(SimulatedDisk.PowerLoss.class, () -> growAndShrink(crashed));
+            for (Survivors survivors : Survivors.values()) {
+                SimulatedDisk left = crashed.afterPowerLoss(survivors, step);
+                // Mostly zeros, so that the journal has room for them without a checkpoint.
+                byte[] added = new byte[(blocks - 2) * BLOCK];
+                added[added.length - 1] = 1;
+                try (BlockFile file = open(left)) {
+                    write(file, 2, added);
+                    file.force();
+                }
+                try (BlockFile file = open(left.afterPowerLoss(Survivors.NONE, 0))) {
+                    assertArrayEquals(added, read(file, 2, blocks - 2), "step " + step);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aFileThatIsShorterThanItEverWasIsCorrupt() throws IOException {
+        try (BlockFile file = open(disk)) {
+            write(file, 0, content(1, 6));
+            file.force();
+            file.checkpoint();
+            file.truncate(4 * BLOCK);
+            file.force();
+            write(file, 4, new byte[2 * BLOCK]);
+            file.force();
+        }
+        disk.cut(disk.path("/file"), BlockFile.HEADER + 3 * BlockFile.SLOT);
+
+        assertThrows(StorageException.Corrupt.class, () -> open(disk));
     }
 
     @Test

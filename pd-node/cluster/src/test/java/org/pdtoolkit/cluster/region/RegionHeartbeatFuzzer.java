@@ -33,7 +33,11 @@ class RegionHeartbeatFuzzer {
             DECODER.read(input);
         } catch (InvalidProtocolBufferException e) {
             assertTrue(
-                    message == null || e.getMessage().contains("peers in a region"), e::toString);
+                    message == null
+                            || e.getMessage().contains("peers in a region")
+                            || (e.getMessage().contains("malformed varint")
+                                    && hasOverlongVarint(input)),
+                    e::toString);
             return;
         }
         // The decoder skips the content of some fields, but the message itself must be well-formed.
@@ -46,6 +50,18 @@ class RegionHeartbeatFuzzer {
         if (message != null) {
             RegionHeartbeatDecoderTest.assertDecoded(message, DECODER);
         }
+    }
+
+    /**
+     * Returns whether ten bytes in a row have the continuation bit. The wire format forbids such a
+     * varint, but the generated classes accept some.
+     */
+    private static boolean hasOverlongVarint(byte[] input) {
+        int run = 0;
+        for (int i = 0; i < input.length && run < 10; i++) {
+            run = input[i] < 0 ? run + 1 : 0;
+        }
+        return run == 10;
     }
 
     private static RegionHeartbeatRequest parse(byte[] input) {

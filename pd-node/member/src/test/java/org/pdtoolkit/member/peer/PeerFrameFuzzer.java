@@ -7,6 +7,8 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.ArrayList;
@@ -91,12 +93,40 @@ class PeerFrameFuzzer {
             channel.writeInbound(Unpooled.copiedBuffer(bytes, 0, half));
             channel.writeInbound(Unpooled.copiedBuffer(bytes, half, bytes.length - half));
             PeerFrame frame = channel.readInbound();
-            return frame == null
-                    ? null
-                    : new PeerFrame(frame.type(), Unpooled.copiedBuffer(frame.payload()));
+            if (frame == null) {
+                return null;
+            }
+            ByteBuf copy = Unpooled.copiedBuffer(frame.payload());
+            frame.payload().release();
+            return new PeerFrame(frame.type(), copy);
         } catch (CorruptedFrameException refused) {
             return null;
+        } finally {
+            release(channel);
         }
+    }
+
+    /** Frees the decoder's pooled buffers, which would fill the heap after a million inputs. */
+    private static void release(EmbeddedChannel channel) {
+        channel.pipeline()
+                .addLast(
+                        new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void channelRead(ChannelHandlerContext context, Object frame) {
+                                ((PeerFrame) frame).payload().release();
+                            }
+
+                            @Override
+                            public void exceptionCaught(
+                                    ChannelHandlerContext context, Throwable refused) {
+                                // Closing decodes the remaining bytes once more.
+                                if (!(refused instanceof CorruptedFrameException)) {
+                                    context.fireExceptionCaught(refused);
+                                }
+                            }
+                        });
+        channel.inboundMessages().forEach(frame -> ((PeerFrame) frame).payload().release());
+        channel.finish();
     }
 
     private static void decode(PeerFrame frame) {

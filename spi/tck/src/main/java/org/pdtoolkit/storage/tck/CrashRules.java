@@ -57,7 +57,11 @@ interface CrashRules extends KitSubject {
     @Test
     default void LOG_05_ORD_04_ORD_07_SNP_01_SNP_04_everyCutOfManyHistories() {
         for (long seed : LongRun.seeds(100, 60)) {
-            losePowerAtEveryStep(History.random(seed, LongRun.size(120, 40)));
+            try {
+                losePowerAtEveryStep(History.random(seed, LongRun.size(120, 40)));
+            } catch (AssertionError e) {
+                throw new AssertionError("history of seed " + seed + ": " + e.getMessage(), e);
+            }
         }
     }
 
