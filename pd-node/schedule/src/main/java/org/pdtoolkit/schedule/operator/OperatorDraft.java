@@ -186,7 +186,7 @@ final class OperatorDraft {
      * @param forced skips the store filters and placement rules; the store only has to exist
      */
     boolean mayLead(Peer peer, boolean forced) {
-        if (peer.isLearner() || peer.role() == PeerRole.DEMOTING_VOTER || peer.witness()) {
+        if (!peer.canLead()) {
             return false;
         }
         if (peer.storeId() == currentLeader) {

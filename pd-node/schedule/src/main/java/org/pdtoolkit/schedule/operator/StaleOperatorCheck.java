@@ -2,7 +2,6 @@ package org.pdtoolkit.schedule.operator;
 
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Peer;
-import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -73,9 +72,7 @@ final class StaleOperatorCheck {
         Peer leader = region.leader() == null ? null : region.peer(region.leader().id());
         return operator.description().equals(OperatorFactory.LEAVE_JOINT_STATE)
                 && leader != null
-                && leader.role() != PeerRole.DEMOTING_VOTER
-                && !leader.isLearner()
-                && !leader.witness();
+                && leader.canLead();
     }
 
     /** Returns whether the step would give a leader or a new peer to a store in maintenance. */

@@ -7,7 +7,6 @@ import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
 import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.region.Peer;
-import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
@@ -31,11 +30,7 @@ final class TargetCheck {
             return chosenByPd(operator);
         }
         return region.peers().stream()
-                .filter(
-                        peer ->
-                                !peer.isLearner()
-                                        && !peer.witness()
-                                        && peer.role() != PeerRole.DEMOTING_VOTER)
+                .filter(Peer::canLead)
                 .anyMatch(peer -> available(cluster, peer, Role.LEADER_TARGET));
     }
 

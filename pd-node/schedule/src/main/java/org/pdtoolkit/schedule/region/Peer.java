@@ -26,6 +26,11 @@ public record Peer(long id, long storeId, PeerRole role, boolean witness) {
         return role == PeerRole.LEARNER;
     }
 
+    /** Returns whether the peer's role allows it to be the leader. */
+    public boolean canLead() {
+        return !isLearner() && role != PeerRole.DEMOTING_VOTER && !witness;
+    }
+
     public Peer as(PeerRole newRole) {
         return new Peer(id, storeId, newRole, witness);
     }
