@@ -43,15 +43,13 @@ final class OkToStopCommand {
                                 + " and the cause, and exits with 7. Reserves nothing.",
                         "Down and pending peers do not count, nor do stores that are silent, full,"
                                 + " catching up or in maintenance (on pd-server, also evicted)."
-                                + " Witnesses, TiFlash, dr-auto-sync and running operators "
-                                + "are checked."
-                                + " Any region that lacks a quorum or a heartbeat means no.",
+                                + " Witnesses, TiFlash, dr-auto-sync and running operators are"
+                                + " checked. Any region that lacks a quorum or a heartbeat means"
+                                + " no.",
                         "PD shows a failed store as Up for 20 s, so a yes waits up to 15 s for a"
-                                + " new heartbeat of each other store. If the PD leader has"
-                                + " not yet heard"
-                                + " from a store or a region, as after an election, the"
-                                + " command waits"
-                                + " as long for that heartbeat.")
+                                + " new heartbeat of each other store. If the PD leader has not yet"
+                                + " heard from a store or a region, as after an election, the"
+                                + " command waits as long for that heartbeat.")
                 .example(EXAMPLE, "pdctl store ok-to-stop --label zone=z1");
     }
 
