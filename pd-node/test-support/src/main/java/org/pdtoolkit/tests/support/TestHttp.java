@@ -9,8 +9,8 @@ import java.net.http.HttpResponse;
 import javax.net.ssl.SSLContext;
 
 /**
- * The HTTP client of the tests. A request without a timeout of its own gets {@link Await#LIMIT}. If
- * no response arrives, the methods throw an {@link UncheckedIOException} that names the request.
+ * The HTTP client of the tests. A request times out after {@link Await#LIMIT} by default. If no
+ * response arrives, the methods throw an {@link UncheckedIOException} that names the request.
  *
  * <p>Thread-safe.
  */
@@ -37,7 +37,7 @@ public record TestHttp(HttpClient client) {
     }
 
     public HttpResponse<String> get(String url) {
-        return send(HttpRequest.newBuilder(URI.create(url)));
+        return send(HttpRequest.newBuilder(URI.create(url)).timeout(Await.LIMIT));
     }
 
     /**
@@ -50,9 +50,9 @@ public record TestHttp(HttpClient client) {
         return send(headers.length == 0 ? request : request.headers(headers));
     }
 
+    /** Sends a request that was started with {@link #request}. */
     public HttpResponse<String> send(HttpRequest.Builder builder) {
-        HttpRequest request =
-                builder.timeout(builder.build().timeout().orElse(Await.LIMIT)).build();
+        HttpRequest request = builder.build();
         try {
             return client.send(request, HttpResponse.BodyHandlers.ofString());
         } catch (IOException e) {

@@ -93,15 +93,12 @@ class PdctlPathsTest {
     private static boolean beginsARoute(String path) {
         String[] segments = path.replaceFirst("/$", "").split("/", -1);
         return ApiRoute.all().stream()
-                .map(route -> route.path().split("/", -1))
-                .anyMatch(
-                        route ->
-                                route.length >= segments.length
-                                        && IntStream.range(0, segments.length)
-                                                .allMatch(
-                                                        i ->
-                                                                route[i].startsWith("{")
-                                                                        || route[i].equals(
-                                                                                segments[i])));
+                .anyMatch(route -> begins(route.path().split("/", -1), segments));
+    }
+
+    private static boolean begins(String[] route, String[] segments) {
+        return route.length >= segments.length
+                && IntStream.range(0, segments.length)
+                        .allMatch(i -> route[i].startsWith("{") || route[i].equals(segments[i]));
     }
 }

@@ -9,8 +9,6 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
-import java.net.URI;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -157,9 +155,7 @@ class PdProxyTest {
     @Test
     void aReadOnlyProxyRejectsWrites() {
         assertEquals(501, reader.post("/pd/api/v1/leader/resign", "").statusCode());
-        HttpRequest.Builder removal =
-                HttpRequest.newBuilder(URI.create(reader.url() + "/pd/api/v1/members/name/pd1"));
-        assertEquals(501, reader.send(removal.DELETE()).statusCode());
+        assertEquals(501, reader.delete("/pd/api/v1/members/name/pd1").statusCode());
         assertEquals(
                 "PERMISSION_DENIED this proxy is read-only and does not forward AllocID",
                 EtcdSession.refusal(

@@ -1,9 +1,7 @@
 package org.pdtoolkit.tests.proxy;
 
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,17 +86,15 @@ final class ProxyProcess implements AutoCloseable {
     }
 
     HttpResponse<String> get(String path) {
-        return send(HttpRequest.newBuilder(URI.create(url + path)));
+        return http.get(url + path);
     }
 
     HttpResponse<String> post(String path, String body) {
-        return send(
-                HttpRequest.newBuilder(URI.create(url + path))
-                        .POST(HttpRequest.BodyPublishers.ofString(body)));
+        return http.send("POST", url + path, body);
     }
 
-    HttpResponse<String> send(HttpRequest.Builder request) {
-        return http.send(request);
+    HttpResponse<String> delete(String path) {
+        return http.send("DELETE", url + path, "");
     }
 
     @Override
