@@ -2,7 +2,6 @@ package org.pdtoolkit.tests.process;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,16 +33,27 @@ import java.util.zip.ZipFile;
 public final class NodeClasses {
     static final String MAIN = "org.pdtoolkit.server.Main";
     private static final Duration PATIENCE = Duration.ofSeconds(120);
-    private static final Path DIST = distribution();
+    private static final Path DIST =
+            location(NodeClasses.class).resolve("../../../server/target/dist").normalize();
     private static final Path RECORDED = DIST.resolve("pd-node.classes");
-    private static final List<String> FLAGS =
-            flags(List.of(), Path.of("target", "classes-of-nodes").toAbsolutePath());
+    private static List<String> unmodified;
 
     private NodeClasses() {}
 
     /** Returns the JVM flags for running the unmodified server. */
-    static List<String> flags() {
-        return FLAGS;
+    static synchronized List<String> flags() {
+        if (unmodified == null) {
+            unmodified = flags(List.of(), Path.of("target", "classes-of-nodes").toAbsolutePath());
+        }
+        return unmodified;
+    }
+
+    /** Returns {@link #flags()} with the directory of {@code main} at the end of the class path. */
+    static List<String> flagsWith(Class<?> main) {
+        List<String> flags = new ArrayList<>(flags());
+        int classPath = flags.indexOf("-cp") + 1;
+        flags.set(classPath, flags.get(classPath) + File.pathSeparator + location(main));
+        return flags;
     }
 
     /** Returns the JVM flags for running the server with {@code jar} first on the class path. */
@@ -73,11 +84,9 @@ public final class NodeClasses {
         return List.of("-cp", classPath(first, jars));
     }
 
-    private static Path distribution() {
+    private static Path location(Class<?> type) {
         try {
-            URI tests =
-                    NodeClasses.class.getProtectionDomain().getCodeSource().getLocation().toURI();
-            return Path.of(tests).resolve("../../../server/target/dist").normalize();
+            return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }

@@ -84,10 +84,23 @@ public final class NodeProcess implements AutoCloseable {
         return command(List.of(), arguments);
     }
 
-    private static List<String> command(List<String> jvmFlags, List<String> arguments) {
+    /** Returns the command line that runs a class of the tests with a node's flags and jars. */
+    public static List<String> command(Class<?> main) {
+        List<String> command = java();
+        command.addAll(NodeClasses.flagsWith(main));
+        command.add(main.getName());
+        return command;
+    }
+
+    private static List<String> java() {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_FLAGS);
+        return command;
+    }
+
+    private static List<String> command(List<String> jvmFlags, List<String> arguments) {
+        List<String> command = java();
         if (!jvmFlags.contains("-cp")) {
             command.addAll(NodeClasses.flags());
         }

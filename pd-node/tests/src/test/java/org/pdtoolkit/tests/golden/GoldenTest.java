@@ -9,9 +9,11 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -23,7 +25,7 @@ import org.opentest4j.TestAbortedException;
 import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
 
 /**
- * Replays every recorded scenario against pd-node processes, each on its own cluster.
+ * Replays every recorded scenario against pd-node, each on a new cluster.
  *
  * <p>A scenario passes if its cases differ from the recording exactly where {@link Deviations} says
  * so. The logs of a failed scenario stay in {@code target/golden}.
@@ -50,6 +52,9 @@ class GoldenTest {
                     "golden.jobs", Math.min(8, 3 * Runtime.getRuntime().availableProcessors()));
 
     private final ExecutorService pool = Executors.newFixedThreadPool(JOBS);
+
+    /** The hosts that no scenario is using. */
+    private final Deque<MemberHost> hosts = new ConcurrentLinkedDeque<>();
 
     private final Map<RecordingSet, List<Replay.Result>> results =
             new EnumMap<>(RecordingSet.class);
@@ -94,7 +99,7 @@ class GoldenTest {
         List<DynamicTest> tests = new ArrayList<>();
         for (Scenario scenario : scenarios) {
             Replay replay = new Replay(scenario, tools, deviations);
-            Future<Replay.Result> result = pool.submit(replay::run);
+            Future<Replay.Result> result = pool.submit(() -> replay.run(hosts));
             tests.add(dynamicTest(scenario.toString(), () -> verify(scenario, result.get())));
         }
         return tests;
@@ -131,6 +136,9 @@ class GoldenTest {
     @AfterEach
     void summarize() throws IOException {
         pool.shutdownNow();
+        for (MemberHost host : hosts) {
+            host.close();
+        }
         List<String> lines = new ArrayList<>();
         results.forEach((set, all) -> lines.add(summary(set, all)));
 

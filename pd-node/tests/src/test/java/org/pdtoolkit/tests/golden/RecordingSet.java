@@ -1,5 +1,7 @@
 package org.pdtoolkit.tests.golden;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +81,19 @@ enum RecordingSet {
     record Scenario(RecordingSet set, Path file) {
         String name() {
             return file.getFileName().toString().replace(".jsonl", "");
+        }
+
+        /**
+         * Returns the names of the members, or none if the player has to start them itself: because
+         * it stops or removes one, or passes flags of its own.
+         */
+        List<String> hostedMembers() throws IOException {
+            JsonNode header = new ObjectMapper().readTree(file.toFile());
+            if (Stream.of("launch", "nodes", "flags", "server_flags").anyMatch(header::has)
+                    || file.getParent().endsWith("cluster")) {
+                return List.of();
+            }
+            return set == ETCD ? List.of("m1", "m2", "m3") : List.of("pd1");
         }
 
         @Override

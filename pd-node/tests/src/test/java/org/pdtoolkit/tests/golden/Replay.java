@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,11 @@ import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tests.support.Ports;
 
-/** Replays one scenario on a new cluster by running the resource {@code play.py}. */
+/**
+ * Replays one scenario on a new cluster by running the resource {@code play.py}. Where the scenario
+ * allows it, the members run in a {@link HostedCluster}. Otherwise the player starts them as
+ * processes.
+ */
 record Replay(Scenario scenario, Tools tools, Deviations deviations) {
     /** Holds the logs of failed scenarios. */
     static final Path OUTPUT = Path.of("target", "golden").toAbsolutePath();
@@ -56,15 +61,15 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
     record Result(
             Map<String, String> differences, Map<String, String> skipped, List<String> problems) {}
 
-    Result run() throws IOException, InterruptedException {
+    Result run(Deque<MemberHost> idleHosts) throws IOException, InterruptedException {
         Path directory =
                 Files.createTempDirectory(
                         Files.createDirectories(OUTPUT),
                         scenario.toString().replace('/', '-') + "-");
         long begin = System.nanoTime();
         int port = reservePorts(scenario.set().ports());
-        try {
-            play(directory, port);
+        try (HostedCluster cluster = new HostedCluster(idleHosts, directory)) {
+            play(directory, port, cluster.start(scenario.hostedMembers(), port, flags()));
         } finally {
             releasePorts(port);
         }
@@ -83,7 +88,17 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
         return result;
     }
 
-    private void play(Path directory, int port) throws IOException, InterruptedException {
+    private List<String> flags() {
+        return scenario.set() == RecordingSet.ETCD ? ETCD_FLAGS : PD_FLAGS;
+    }
+
+    /**
+     * Runs the player.
+     *
+     * @param running the client URLs of the members, or none if the player starts them
+     */
+    private void play(Path directory, int port, List<String> running)
+            throws IOException, InterruptedException {
         RecordingSet set = scenario.set();
         JSON.writeValue(
                 directory.resolve("job.json").toFile(),
@@ -91,15 +106,13 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
                         "set", set.id(),
                         "player", set.folder().resolve("replay.py").toString(),
                         "scenario", scenario.file().toString(),
-                        "server",
-                                NodeProcess.command(
-                                        set == RecordingSet.ETCD ? ETCD_FLAGS : PD_FLAGS),
+                        "server", NodeProcess.command(flags()),
                         "client", tools.client(),
                         "port", port,
                         "ports", set.ports(),
                         "deviations", deviations.cases(),
                         "directory", directory.toString(),
-                        "result", directory.resolve("result.json").toString()));
+                        "running", String.join(",", running)));
         try (InputStream script = Replay.class.getResourceAsStream("play.py")) {
             Files.copy(script, directory.resolve("play.py"));
         }

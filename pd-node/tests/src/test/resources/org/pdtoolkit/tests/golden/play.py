@@ -142,7 +142,7 @@ def play_grpc(job, shared):
     shared.Client = Client
     shared.World = World
     options = SimpleNamespace(
-        pd=None, server=shlex.join(job.server) + " {flags}", record=False, verbose=True,
+        pd=job.running, server=shlex.join(job.server) + " {flags}", record=False, verbose=True,
         patience=PATIENCE, start_timeout=START_TIMEOUT, log=os.path.join(job.directory, "pd.log"))
     wire = shared.Wire(os.path.join(os.path.dirname(job.player), ".."))
     player = Player(options, wire, job.scenario, job.port).run()
@@ -195,7 +195,7 @@ def play_http(job, shared):
     if not any(case.wanted for case in scenario.cases):
         return {}
     options = SimpleNamespace(
-        pd=None, server=shlex.join(job.server), mode=job.set, ctl=job.client, jobs=1, allowed=[],
+        pd=job.running, server=shlex.join(job.server), mode=job.set, ctl=job.client, jobs=1, allowed=[],
         any_layout=False, keep=True, start_timeout=START_TIMEOUT, wire=shared.load_wire())
     with close_port(closed_port):
         results, setup_errors = shared.Player(options, shared.Ports(job.port), [scenario]).run()
@@ -282,7 +282,8 @@ def play_etcd(job, shared):
     closed_port = job.port + 42
     scenario = copy_with_ports(job, r"32[79]\d\d", closed_port + 1)
     options = SimpleNamespace(
-        server=shlex.join(job.server), etcdctl=job.client[0], port_base=job.port, area=[],
+        server=None if job.running else shlex.join(job.server), endpoints=job.running, reset=None,
+        etcdctl=job.client[0], port_base=job.port, area=[],
         workdir=job.directory, start_timeout=START_TIMEOUT, skip_tag=["bbolt"], record=None,
         keep=True, verbose=True, quiet=False)
     with close_port(closed_port):
@@ -298,7 +299,7 @@ def main():
         job = SimpleNamespace(relay=PdctlRelay(), **json.load(file))
     play = {"grpc": play_grpc, "http": play_http, "ctl": play_http, "etcd": play_etcd}[job.set]
     results = play(job, load_player(job.player))
-    with open(job.result, "w", encoding="utf-8") as file:
+    with open(os.path.join(job.directory, "result.json"), "w", encoding="utf-8") as file:
         json.dump(results, file, indent=1)
 
 

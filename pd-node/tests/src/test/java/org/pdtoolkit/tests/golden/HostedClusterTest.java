@@ -1,0 +1,87 @@
+package org.pdtoolkit.tests.golden;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Elections;
+import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.TestHttp;
+
+@Tag("slow")
+class HostedClusterTest {
+    private final Deque<MemberHost> idle = new ArrayDeque<>();
+    private final TestHttp http = TestHttp.plain();
+
+    @TempDir Path directory;
+
+    @AfterEach
+    void endHosts() throws IOException {
+        for (MemberHost host : idle) {
+            host.close();
+        }
+    }
+
+    @Test
+    void aMemberInheritsNothingFromThePreviousOne() throws IOException {
+        try (HostedCluster cluster = new HostedCluster(idle, directory.resolve("a"))) {
+            String api = startMember(cluster, "first");
+            assertEquals(200, post(api + "config", "{\"leader-schedule-limit\": 7}"));
+            assertEquals(200, post(api + "admin/log", "\"error\""));
+        }
+        try (HostedCluster cluster = new HostedCluster(idle, directory.resolve("b"))) {
+            String api = startMember(cluster, "second");
+            assertTrue(idle.isEmpty(), "the host is used again");
+            String settings = http.get(api + "config/schedule").body();
+            assertTrue(settings.contains("\"leader-schedule-limit\": 4"), settings);
+        }
+
+        assertEquals(1, idle.size());
+        String log = Files.readString(directory.resolve("b/second.log"));
+        assertTrue(log.contains("starts: name=second"), log);
+        assertFalse(log.contains("starts: name=first"), log);
+    }
+
+    @Test
+    void aFailedStartNamesTheLogWithItsCause() throws IOException {
+        try (HostedCluster cluster = new HostedCluster(idle, directory.resolve("a"))) {
+            List<String> flags = List.of("--no-such-flag");
+            String message =
+                    assertThrows(
+                                    IOException.class,
+                                    () -> cluster.start(List.of("pd1"), Ports.free(2), flags))
+                            .getMessage();
+
+            String log = Files.readString(Path.of(message.split("; see ", 2)[1]));
+            assertTrue(log.contains("no-such-flag"), log);
+        }
+        assertTrue(idle.isEmpty(), "a failed host is not used again");
+    }
+
+    /** Returns the URL of the member's API, once it leads. */
+    private String startMember(HostedCluster cluster, String name) throws IOException {
+        String api =
+                cluster.start(List.of(name), Ports.free(2), Elections.SLOW).get(0) + "/pd/api/v1/";
+        Await.value(
+                "a leader",
+                () -> http.outcome("GET", api + "config/schedule", ""),
+                outcome -> outcome.startsWith("200 "));
+        return api;
+    }
+
+    private int post(String url, String body) {
+        return http.send("POST", url, body).statusCode();
+    }
+}
