@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
-import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.Member;
 
 /** A static cluster of real processes on loopback: members pd1, pd2, … */
@@ -205,16 +204,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Returns the name of the serving PD leader, as reported by that member itself. */
     public Optional<String> leader() {
-        for (String url : clientUrls) {
-            GetMembersResponse members = endpoints.members(url).orElse(null);
-            if (members != null && members.hasLeader()) {
-                Member leader = members.getLeader();
-                if (leader.getClientUrlsList().contains(url)) {
-                    return Optional.of(leader.getName());
-                }
-            }
-        }
-        return Optional.empty();
+        return endpoints.servingLeader().map(Member::getName);
     }
 
     /** Waits until a leader serves and returns its name. */

@@ -16,6 +16,7 @@ import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
+import org.pdtoolkit.wire.pdpb.Member;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /** gRPC connections to the members, with leader discovery. Thread-safe. */
@@ -89,7 +90,30 @@ public final class PdEndpoints implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Returns the leader's client URL, from the first member that knows a leader. */
+    /** Returns the member that names itself as the leader, which it does only while it serves. */
+    public Optional<Member> servingLeader() {
+        return urls.stream()
+                .flatMap(
+                        url ->
+                                members(url)
+                                        .map(GetMembersResponse::getLeader)
+                                        .filter(leader -> leader.getClientUrlsList().contains(url))
+                                        .stream())
+                .findFirst();
+    }
+
+    /** Waits until a leader serves, and returns its client URL. */
+    public String awaitServingLeader() {
+        return Await.value("a serving PD leader", this::servingLeader, Optional::isPresent)
+                .orElseThrow()
+                .getClientUrls(0);
+    }
+
+    /**
+     * Returns the leader's client URL, from the first member that knows a leader. As with PD, a
+     * follower names the leader as soon as it has the leader key, before it serves. A caller that
+     * does not retry needs {@link #awaitServingLeader}.
+     */
     public Optional<String> leaderUrl() {
         for (String url : urls) {
             GetMembersResponse members = members(url).orElse(null);

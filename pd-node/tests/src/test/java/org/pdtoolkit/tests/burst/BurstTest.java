@@ -76,9 +76,7 @@ class BurstTest {
                 PdEndpoints endpoints = new PdEndpoints(cluster.clientUrls(), tls);
                 NodeProcess proxy = proxy(proxyUrl, cluster.clientUrls().get(0), tls)) {
             cluster.start();
-            String leader =
-                    Await.value("a leader", endpoints::leaderUrl, Optional::isPresent)
-                            .orElseThrow();
+            String leader = endpoints.awaitServingLeader();
             String follower = cluster.clientUrls().get(1 - cluster.clientUrls().indexOf(leader));
             proxy.start();
             try (BurstClient client =
@@ -95,7 +93,7 @@ class BurstTest {
                 assertTrue(client.frames() > client.calls(), "frames were checked");
                 System.out.println(client.calls() + " calls, " + client.frames() + " frames");
             }
-            assertEquals(Optional.of(leader), endpoints.leaderUrl());
+            assertEquals(leader, endpoints.awaitServingLeader());
             for (NodeProcess node : List.of(cluster.node("pd1"), cluster.node("pd2"), proxy)) {
                 String log = node.output();
                 assertFalse(log.contains("internal error") || log.contains("\tat "), log);

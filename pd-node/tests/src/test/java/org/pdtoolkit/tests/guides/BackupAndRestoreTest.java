@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.PdEndpoints;
-import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
@@ -141,12 +140,11 @@ class BackupAndRestoreTest {
 
     private static long allocateIds(GuideHost host, int count) {
         try (PdEndpoints endpoints = new PdEndpoints(host.clientUrls())) {
-            endpoints.awaitQuietly(
-                    "a leader", Await.LIMIT, () -> endpoints.leaderUrl().isPresent());
+            String leader = endpoints.awaitServingLeader();
             RequestHeader header =
                     RequestHeader.newBuilder().setClusterId(endpoints.clusterId()).build();
             long id =
-                    PDGrpc.newBlockingStub(endpoints.channel(endpoints.leaderUrl().orElseThrow()))
+                    PDGrpc.newBlockingStub(endpoints.channel(leader))
                             .withDeadlineAfter(1, TimeUnit.MINUTES)
                             .allocID(
                                     AllocIDRequest.newBuilder()
