@@ -15,7 +15,9 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,6 +58,9 @@ class RepeatedWritesTest {
             Pattern.compile(
                     "/(audit|elections|member|store_down|scheduler_config|record_writer)/"
                             + "|/min_resolved_ts$");
+
+    /** Matches the remaining seconds of the lowest service safe point, which count down. */
+    private static final Pattern TTL = Pattern.compile("(?im)(?<=^ttl: )\\d+$");
 
     private LocalCluster cluster;
     private PlainClient client;
@@ -166,11 +171,23 @@ class RepeatedWritesTest {
     }
 
     private String assertRepeatable(Supplier<String> write) {
+        long begin = System.nanoTime();
         String first = write.get();
         List<String> keys = storedKeys();
-        assertEquals(first, write.get());
+        String second = write.get();
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin);
+
+        assertEquals(TTL.matcher(first).replaceAll("N"), TTL.matcher(second).replaceAll("N"));
+        long countedDown = ttl(first) - ttl(second);
+        // The server reads the time from a timestamp, which lags a little, in whole seconds.
+        assertTrue(countedDown >= 0 && countedDown <= seconds + 2, first + second);
         assertEquals(keys, storedKeys());
         return first;
+    }
+
+    private static long ttl(String response) {
+        Matcher ttl = TTL.matcher(response);
+        return ttl.find() ? Long.parseLong(ttl.group()) : 0;
     }
 
     private List<String> storedKeys() {

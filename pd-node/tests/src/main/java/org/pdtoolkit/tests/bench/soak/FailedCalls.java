@@ -9,6 +9,12 @@ import org.pdtoolkit.tests.process.PdEndpoints;
  * <p>Thread-safe.
  */
 final class FailedCalls implements PdEndpoints.FailureListener {
+    /**
+     * As in etcd, {@code /health} reports the moment between two Raft leaders, also in a transfer.
+     */
+    private static final String BETWEEN_LEADERS =
+            "GET /health: 503 {\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}";
+
     private final Violations violations;
     private boolean faulty = true;
     private boolean planned;
@@ -26,7 +32,7 @@ final class FailedCalls implements PdEndpoints.FailureListener {
         faulty = true;
     }
 
-    /** Marks the current fault as a planned change of leader, which no HTTP request may notice. */
+    /** Marks the current fault as a planned change of leader, in which no HTTP request may fail. */
     synchronized void faultIsPlanned() {
         planned = true;
         plannedAt = System.nanoTime();
@@ -43,7 +49,10 @@ final class FailedCalls implements PdEndpoints.FailureListener {
         count++;
         if (!faulty && startNanos - recoveredAt > 0) {
             violations.add(call + " failed without a fault: " + error);
-        } else if (planned && startNanos - plannedAt > 0 && call.equals(HttpLoad.NAME)) {
+        } else if (planned
+                && startNanos - plannedAt > 0
+                && call.equals(HttpLoad.NAME)
+                && !error.contains(BETWEEN_LEADERS)) {
             violations.add(call + " failed during a leader transfer: " + error);
         }
     }

@@ -113,6 +113,24 @@ class SoakChecksTest {
     }
 
     @Test
+    void healthMayOnlyReportAMissingLeaderWhileItChanges() {
+        Violations violations = new Violations(line -> {});
+        FailedCalls failures = new FailedCalls(violations);
+        String unhealthy = "GET /health: 503 {\"health\":\"false\",\"reason\":\"%s\"}";
+        String noLeader = unhealthy.formatted("RAFT NO LEADER");
+        failures.faultIsPlanned();
+        failures.onFailure(HttpLoad.NAME, System.nanoTime() + 1, noLeader);
+        assertEquals(List.of(), violations.first());
+
+        failures.onFailure(
+                HttpLoad.NAME, System.nanoTime() + 1, unhealthy.formatted("RANGE ERROR"));
+        failures.recovered();
+        failures.onFailure(HttpLoad.NAME, System.nanoTime() + 1, noLeader);
+
+        assertEquals(2, violations.first().size());
+    }
+
+    @Test
     void waitingForAHeartbeatIsNoFailedCallButARetriedCallIsOne(@TempDir Path directory)
             throws IOException {
         Violations violations = new Violations(line -> {});
