@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.tests.support.Await;
 
@@ -34,6 +35,9 @@ public final class NodeProcess implements AutoCloseable {
                     "-XX:ArchiveRelocationMode=0",
                     "-Xms48m",
                     "-Xmx256m");
+
+    /** The summary of a run shows only the beginning of an error, so it quotes few log lines. */
+    private static final int QUOTED_LINES = 15;
 
     private final String name;
     private final List<String> command;
@@ -210,6 +214,43 @@ public final class NodeProcess implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
         }
+    }
+
+    /**
+     * Waits for a condition that needs this node, and fails at once if the node exits first. The
+     * error quotes the last lines that the node has logged.
+     */
+    public void awaitWhileAlive(String what, Callable<Boolean> condition) {
+        try {
+            Await.until(
+                    what,
+                    () -> {
+                        boolean alive = isAlive();
+                        boolean holds = condition.call();
+                        if (!holds && !alive) {
+                            throw new IllegalStateException(
+                                    "%s exited with code %d during the wait for %s"
+                                            .formatted(name, process.exitValue(), what));
+                        }
+                        return holds;
+                    });
+        } catch (IllegalStateException e) {
+            throw new IllegalStateException(
+                    e.getMessage() + "; " + log + " ends with:\n" + lastLogLines(), e);
+        }
+    }
+
+    /** Waits until the node's output contains the text. */
+    public void awaitOutput(String text) {
+        awaitWhileAlive('"' + text + "\" from " + name, () -> output().contains(text));
+    }
+
+    /** Returns the end of the output, without the thread dump that {@link Await} may have added. */
+    private String lastLogLines() {
+        List<String> lines =
+                output().lines().takeWhile(line -> !line.startsWith("Full thread dump")).toList();
+        return String.join(
+                "\n", lines.subList(Math.max(0, lines.size() - QUOTED_LINES), lines.size()));
     }
 
     /** Returns the node's output so far. */

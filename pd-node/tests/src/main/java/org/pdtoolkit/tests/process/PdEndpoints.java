@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.pdtoolkit.net.tls.TlsContexts;
@@ -72,22 +73,34 @@ public final class PdEndpoints implements AutoCloseable {
     }
 
     public Optional<GetMembersResponse> members(String url) {
-        ManagedChannel channel = channel(url);
         try {
-            return Optional.of(
-                    PDGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(CALL_MILLIS, TimeUnit.MILLISECONDS)
-                            .getMembers(GetMembersRequest.getDefaultInstance()));
+            return Optional.of(getMembers(url));
         } catch (StatusRuntimeException e) {
-            channel.resetConnectBackoff();
             return Optional.empty();
         }
     }
 
-    /** Returns the members as a running member sees them, however slowly it responds. */
+    private GetMembersResponse getMembers(String url) {
+        ManagedChannel channel = channel(url);
+        try {
+            return PDGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(CALL_MILLIS, TimeUnit.MILLISECONDS)
+                    .getMembers(GetMembersRequest.getDefaultInstance());
+        } catch (StatusRuntimeException e) {
+            channel.resetConnectBackoff();
+            throw e;
+        }
+    }
+
+    /**
+     * Returns the members as a running member sees them, however slowly it responds. If it never
+     * does, the error has the status of the last call.
+     */
     public GetMembersResponse awaitMembers(String url) {
-        return Await.value("the members at " + url, () -> members(url), Optional::isPresent)
-                .orElseThrow();
+        return Await.success(
+                "the members at " + url,
+                () -> getMembers(url),
+                StatusRuntimeException.class::isInstance);
     }
 
     /** Returns the member that names itself as the leader, which it does only while it serves. */
@@ -104,9 +117,19 @@ public final class PdEndpoints implements AutoCloseable {
 
     /** Waits until a leader serves, and returns its client URL. */
     public String awaitServingLeader() {
-        return Await.value("a serving PD leader", this::servingLeader, Optional::isPresent)
-                .orElseThrow()
-                .getClientUrls(0);
+        return awaitLeader(Await.LIMIT).getClientUrls(0);
+    }
+
+    Member awaitLeader(Duration timeout) {
+        AtomicReference<Member> found = new AtomicReference<>();
+        Await.until(
+                "a serving PD leader",
+                timeout,
+                () -> {
+                    servingLeader().ifPresent(found::set);
+                    return found.get() != null;
+                });
+        return found.get();
     }
 
     /**

@@ -113,15 +113,14 @@ class DiscoveryProcessTest {
         Await.value(ignored, second::output, output -> output.contains(ignored));
     }
 
-    /** Waits until the proxy returns PD's member list. */
+    /**
+     * Waits until the proxy returns PD's member list. The error has the last call's status and the
+     * proxy's log.
+     */
     private void awaitProxy(NodeProcess proxy) {
-        Await.until(
-                "three members behind the proxy; its output: " + proxy.output(),
-                () ->
-                        endpoints
-                                .members(clientUrl(4))
-                                .filter(members -> members.getMembersCount() == 3)
-                                .isPresent());
+        proxy.awaitWhileAlive(
+                "three members behind the proxy",
+                () -> endpoints.awaitMembers(clientUrl(4)).getMembersCount() == 3);
     }
 
     @Test

@@ -45,9 +45,7 @@ class TlsPerUrlTest {
                         "--cacert=" + papers.authority().orElseThrow());
         try (NodeProcess node = new NodeProcess("m1", flags, directory.resolve("log"))) {
             node.start();
-            Await.until(
-                    "ready member; its output: " + node.output(),
-                    () -> node.output().contains("ready to serve client requests"));
+            node.awaitOutput("ready to serve client requests");
             assertAnswers(certificates, clientUrl + "/version", "\"etcdserver\":");
             assertAnswers(certificates, peerUrl + "/members", peerUrl);
         }

@@ -338,7 +338,7 @@ class EtcdProxyTest {
                         directory.resolve(name).resolve("log"));
         joined.add(node);
         node.start();
-        Await.until(name + " serving; its output: " + node.output(), () -> answers(url));
+        node.awaitWhileAlive(name + " serving", () -> answers(url));
         return url;
     }
 

@@ -48,8 +48,8 @@ final class ProxyProcess implements AutoCloseable {
     /** Starts the proxy and waits until its port is open. */
     ProxyProcess start() {
         process.start();
-        Await.until(
-                "open proxy port; its output: " + process.output(),
+        process.awaitWhileAlive(
+                "open proxy port",
                 () -> {
                     try {
                         return get("/v2/config/local/proxy").statusCode() == 200;
@@ -62,7 +62,7 @@ final class ProxyProcess implements AutoCloseable {
 
     /** Waits until the proxy forwards to exactly these URLs. */
     ProxyProcess awaitEndpoints(Set<String> urls) {
-        Await.until("list of " + urls + ", it is " + endpoints(), () -> endpoints().equals(urls));
+        Await.value("the endpoints " + urls, this::endpoints, urls::equals);
         return this;
     }
 
