@@ -142,7 +142,7 @@ final class GrpcForwarder extends HandlerRegistry {
 
         @Override
         public NameResolver newNameResolver(URI target, NameResolver.Args arguments) {
-            return new MembersResolver(endpoints);
+            return new MembersResolver(endpoints, arguments.getSynchronizationContext());
         }
 
         @Override

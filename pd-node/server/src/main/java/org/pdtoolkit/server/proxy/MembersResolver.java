@@ -4,6 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.StatusOr;
+import io.grpc.SynchronizationContext;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,15 +15,17 @@ import org.pdtoolkit.wire.ErrorCatalogue;
  * A gRPC name resolver that returns the members in the order of {@link Endpoints}. gRPC connects to
  * the first reachable one and switches only when that connection fails.
  *
- * <p>Thread-safe.
+ * <p>The endpoints are read and delivered in the channel's synchronization context, in which gRPC
+ * also calls every method. Otherwise an older list could arrive after a newer one and replace it.
  */
 final class MembersResolver extends NameResolver {
     private final Endpoints endpoints;
-    private final Runnable publish = this::publish;
+    private final Runnable onChange;
     private Listener2 listener;
 
-    MembersResolver(Endpoints endpoints) {
+    MembersResolver(Endpoints endpoints, SynchronizationContext context) {
         this.endpoints = endpoints;
+        this.onChange = () -> context.execute(this::refresh);
     }
 
     @Override
@@ -33,11 +36,16 @@ final class MembersResolver extends NameResolver {
     @Override
     public void start(Listener2 started) {
         listener = started;
-        endpoints.onChange(publish);
-        publish();
+        endpoints.onChange(onChange);
+        refresh();
     }
 
-    private void publish() {
+    /**
+     * Delivers the current addresses. gRPC calls this after a connection has failed, and so learns
+     * the new address of a host name, which is not a change of the endpoints.
+     */
+    @Override
+    public void refresh() {
         List<EquivalentAddressGroup> groups = new ArrayList<>();
         for (Endpoint endpoint : endpoints.usableFirst()) {
             groups.add(
@@ -61,6 +69,6 @@ final class MembersResolver extends NameResolver {
 
     @Override
     public void shutdown() {
-        endpoints.removeListener(publish);
+        endpoints.removeListener(onChange);
     }
 }
