@@ -10,10 +10,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
-import java.util.stream.Stream;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
@@ -77,25 +75,18 @@ public final class LocalCluster implements AutoCloseable {
             Function<String, List<String>> jvmFlags,
             Optional<TlsFiles> tls,
             Function<String, List<String>> extra) {
-        String host = tls.isPresent() ? "https://127.0.0.1:" : "http://127.0.0.1:";
         int size = storages.size();
-        int basePort = Ports.free(2 * size);
-        List<String> initial = new ArrayList<>();
+        ClusterLayout layout =
+                new ClusterLayout(
+                        ClusterLayout.numberedNames(size),
+                        tls.isPresent() ? "https" : "http",
+                        Ports.free(2 * size));
+        clientUrls.addAll(layout.clientUrls());
         for (int i = 0; i < size; i++) {
-            clientUrls.add(host + (basePort + 2 * i));
-            initial.add("pd" + (i + 1) + "=" + host + (basePort + 2 * i + 1));
-        }
-        for (int i = 0; i < size; i++) {
-            String name = "pd" + (i + 1);
+            String name = layout.names().get(i);
             List<String> flags =
-                    new ArrayList<>(
-                            List.of(
-                                    "--name=" + name,
-                                    "--data-dir=" + directory.resolve(name).resolve("data"),
-                                    "--client-urls=" + clientUrls.get(i),
-                                    "--peer-urls=" + host + (basePort + 2 * i + 1),
-                                    "--initial-cluster=" + String.join(",", initial),
-                                    "--storage=" + storages.get(i)));
+                    new ArrayList<>(layout.flags(name, directory.resolve(name).resolve("data")));
+            flags.add("--storage=" + storages.get(i));
             tls.ifPresent(files -> flags.addAll(flags(files)));
             flags.addAll(extra.apply(name));
             arguments.add(List.copyOf(flags));
@@ -124,27 +115,13 @@ public final class LocalCluster implements AutoCloseable {
             Path data,
             Path logs,
             IntUnaryOperator advertised) {
-        String host = "http://127.0.0.1:";
-        List<String> urls = new ArrayList<>();
-        List<String> peerUrls = new ArrayList<>();
-        List<String> initial = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            urls.add(host + (firstPort + 2 * i));
-            peerUrls.add(host + advertised.applyAsInt(firstPort + 2 * i + 1));
-            initial.add("pd" + (i + 1) + "=" + peerUrls.get(i));
-        }
-        LocalCluster cluster = new LocalCluster(urls);
-        for (int i = 0; i < size; i++) {
-            String name = "pd" + (i + 1);
-            List<String> flags =
-                    List.of(
-                            "--name=" + name,
-                            "--data-dir=" + data.resolve(name),
-                            "--client-urls=" + urls.get(i),
-                            "--peer-urls=" + host + (firstPort + 2 * i + 1),
-                            "--advertise-peer-urls=" + peerUrls.get(i),
-                            "--initial-cluster=" + String.join(",", initial));
-            List<String> command = Stream.concat(program.stream(), flags.stream()).toList();
+        ClusterLayout layout =
+                new ClusterLayout(ClusterLayout.numberedNames(size), "http", firstPort, advertised);
+        LocalCluster cluster = new LocalCluster(layout.clientUrls());
+        for (String name : layout.names()) {
+            List<String> command = new ArrayList<>(program);
+            command.addAll(layout.flags(name, data.resolve(name)));
+            command.add("--advertise-peer-urls=" + layout.advertisedPeerUrl(name));
             cluster.arguments.add(command.subList(1, command.size()));
             cluster.nodes.add(new NodeProcess(name, logs.resolve(name + ".log"), command));
         }
@@ -209,15 +186,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits until a leader serves and returns its name. */
     public String awaitLeader(Duration timeout) {
-        AtomicReference<String> found = new AtomicReference<>();
-        Await.until(
-                "a serving PD leader",
-                timeout,
-                () -> {
-                    found.set(leader().orElse(null));
-                    return found.get() != null;
-                });
-        return found.get();
+        return endpoints.awaitLeader(timeout).getName();
     }
 
     /** Transfers leadership to the named member, and waits until that member serves. */

@@ -7,8 +7,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import org.pdtoolkit.tests.process.ClusterLayout;
 
 /** A new cluster with each member in a {@link MemberHost}. Not thread-safe. */
 final class HostedCluster implements AutoCloseable {
@@ -29,34 +28,20 @@ final class HostedCluster implements AutoCloseable {
 
     /** Starts the members on two ports each, from {@code port}, and returns their client URLs. */
     List<String> start(List<String> names, int port, List<String> flags) throws IOException {
-        String initialCluster =
-                IntStream.range(0, names.size())
-                        .mapToObj(i -> names.get(i) + "=" + url(port + 2 * i + 1))
-                        .collect(Collectors.joining(","));
-        List<String> clientUrls = new ArrayList<>();
-        for (int i = 0; i < names.size(); i++) {
-            String name = names.get(i);
+        ClusterLayout layout = new ClusterLayout(names, "http", port);
+        for (String name : names) {
             List<String> arguments = new ArrayList<>(flags);
-            arguments.add("--name=" + name);
-            arguments.add("--data-dir=" + directory.resolve(name));
-            arguments.add("--client-urls=" + url(port + 2 * i));
-            arguments.add("--peer-urls=" + url(port + 2 * i + 1));
-            arguments.add("--initial-cluster=" + initialCluster);
+            arguments.addAll(layout.flags(name, directory.resolve(name)));
             MemberHost host = takeHost();
             host.start(arguments);
             members.put(name, host);
-            clientUrls.add(url(port + 2 * i));
         }
-        return clientUrls;
+        return layout.clientUrls();
     }
 
     private MemberHost takeHost() throws IOException {
         MemberHost host = idle.poll();
         return host == null ? new MemberHost(directory.getParent()) : host;
-    }
-
-    private static String url(int port) {
-        return "http://127.0.0.1:" + port;
     }
 
     /** Stops every member, even if one of them fails to. */

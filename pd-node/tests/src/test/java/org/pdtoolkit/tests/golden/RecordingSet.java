@@ -84,8 +84,9 @@ enum RecordingSet {
         }
 
         /**
-         * Returns the names of the members, or none if the player has to start them itself: because
-         * it stops or removes one, or passes flags of its own.
+         * Returns the names of the members, or none if the player has to start them itself. It does
+         * so in every session that has several PD members, starts or stops an etcd member, or
+         * passes flags of its own.
          */
         List<String> hostedMembers() throws IOException {
             JsonNode header = new ObjectMapper().readTree(file.toFile());
