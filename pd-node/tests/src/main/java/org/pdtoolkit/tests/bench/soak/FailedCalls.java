@@ -9,12 +9,6 @@ import org.pdtoolkit.tests.process.PdEndpoints;
  * <p>Thread-safe.
  */
 final class FailedCalls implements PdEndpoints.FailureListener {
-    /**
-     * As in etcd, {@code /health} reports the moment between two Raft leaders, also in a transfer.
-     */
-    private static final String BETWEEN_LEADERS =
-            "GET /health: 503 {\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}";
-
     private final Violations violations;
     private boolean faulty = true;
     private boolean planned;
@@ -32,7 +26,10 @@ final class FailedCalls implements PdEndpoints.FailureListener {
         faulty = true;
     }
 
-    /** Marks the current fault as a planned change of leader, in which no HTTP request may fail. */
+    /**
+     * Marks the current fault as a planned change of leader, in which no HTTP request may fail,
+     * except that {@code /health} may report the missing leader.
+     */
     synchronized void faultIsPlanned() {
         planned = true;
         plannedAt = System.nanoTime();
@@ -52,7 +49,7 @@ final class FailedCalls implements PdEndpoints.FailureListener {
         } else if (planned
                 && startNanos - plannedAt > 0
                 && call.equals(HttpLoad.NAME)
-                && !error.contains(BETWEEN_LEADERS)) {
+                && !HttpLoad.isHealthWithoutLeader(error)) {
             violations.add(call + " failed during a leader transfer: " + error);
         }
     }

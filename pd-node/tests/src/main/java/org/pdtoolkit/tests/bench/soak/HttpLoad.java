@@ -42,6 +42,15 @@ final class HttpLoad {
         this.violations = violations;
     }
 
+    /**
+     * Returns whether {@link #step} failed because {@code /health} found no Raft leader. As in
+     * etcd, it reports the moment between two leaders, also in a transfer.
+     */
+    static boolean isHealthWithoutLeader(String error) {
+        return error.contains(
+                "GET /health: 503 {\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}");
+    }
+
     private static String member(long turn) {
         return SoakCluster.MEMBERS.get((int) (turn % SoakCluster.MEMBERS.size()));
     }
