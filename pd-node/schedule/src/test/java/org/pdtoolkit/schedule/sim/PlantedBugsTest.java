@@ -26,6 +26,11 @@ class PlantedBugsTest {
         finds(PlantedBug.OLD_REPORTS_COUNT);
     }
 
+    @Test
+    void aCommandToAnUnfitStoreIsFound() {
+        finds(PlantedBug.TARGETS_ARE_CHECKED_ONCE);
+    }
+
     @ParameterizedTest
     @EnumSource
     @Tag("long")

@@ -31,11 +31,11 @@ final class TargetInvariant {
             StoreAssessment store = cluster.assess(peer.storeId());
             StoreAssessment judged = areAllFull(cluster) ? store.without(State.FULL) : store;
             if (judged.leaderObstacle() != null && !hasNoChoice(cluster, region)) {
-                return "a leader goes from store %d to store %d, which is %s; the peers are %s"
+                return "a leader goes to store %d, which is %s, from store %d; the peers are %s"
                         .formatted(
-                                region.leader().storeId(),
                                 store.id(),
                                 store,
+                                region.leader().storeId(),
                                 describePeers(cluster, region));
             }
         }
