@@ -81,6 +81,7 @@ class GcLagTest {
     @ParameterizedTest
     @CsvSource({
         "-3,  -3,  -3,  900,  failed, ahead of the timestamps",
+        "-30, -30, -30, 900,  failed, do not move the timestamps that far",
         "2,   2,   2,   900,  ok, the GC safe point is 2h old",
         "2,   2,   216, -900, ok, the GC safe point is 2h old",
         "216, 216, 216, 900,  warning, the service ticdc holds GC back by 9d",
@@ -93,6 +94,28 @@ class GcLagTest {
         String found = findings();
         assertTrue(found.startsWith("gc\t" + verdict) && found.contains(phrase), found);
         assertEquals(1, found.lines().count(), found);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "gc_safe_point,      4294967295, the GC safe point is,                   true",
+        "txn_safe_point,     7,          (service gc_worker) of keyspace 7 is,   false",
+        "min_resolved_ts,    4294967295, the min resolved TS is,                 false",
+        "external_timestamp, 4294967295, the external timestamp is,              false"
+    })
+    void aValueAheadOfTheTimestampsIsNamedWithItsCorrection(
+            String kind, long keyspace, String name, boolean stopStores) {
+        unified(2, 2, 2, 900);
+        pd.get(
+                "v1/gc/future-timestamps",
+                "{\"current\":%d,\"values\":[{\"kind\":\"%s\",\"keyspace_id\":%d,"
+                                .formatted(hoursAgo(0), kind, keyspace)
+                        + "\"timestamp\":18446744073709551615}]}");
+        String found = findings();
+        assertTrue(found.startsWith("gc\tfailed"), found);
+        assertTrue(found.contains(name + " 18446744073709551615, "), found);
+        assertTrue(found.contains("gc-state correct"), found);
+        assertEquals(stopStores, found.contains("stop all stores"), found);
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
@@ -17,6 +18,8 @@ import org.pdtoolkit.bytes.Bytes;
  * @param leaderPriorityCheckMillis {@code leader-priority-check-interval}
  * @param memberValue this member as an encoded pdpb.Member, used as the value of the leader key
  * @param memberIdOf parses the member id from a leader key's value; empty if the value is invalid
+ * @param maxResetGapMillisOf parses {@code max-gap-reset-ts} from the stored configuration, which
+ *     is null if there is none
  * @param deployPath the directory of this member's executable; published in the KV store together
  *     with {@code binaryVersion} and {@code gitHash}
  * @param localTso {@code enable-local-tso}
@@ -30,6 +33,7 @@ public record PlacementConfig(
         long leaderPriorityCheckMillis,
         Bytes memberValue,
         Function<Bytes, OptionalLong> memberIdOf,
+        ToLongFunction<Bytes> maxResetGapMillisOf,
         String deployPath,
         String binaryVersion,
         String gitHash,
@@ -51,6 +55,7 @@ public record PlacementConfig(
         requireAtLeast("leader-priority-check-interval", leaderPriorityCheckMillis, 1);
         Objects.requireNonNull(memberValue, "memberValue");
         Objects.requireNonNull(memberIdOf, "memberIdOf");
+        Objects.requireNonNull(maxResetGapMillisOf, "maxResetGapMillisOf");
         Objects.requireNonNull(deployPath, "deployPath");
         Objects.requireNonNull(binaryVersion, "binaryVersion");
         Objects.requireNonNull(gitHash, "gitHash");

@@ -344,6 +344,28 @@ public sealed interface PlacementEvent {
         }
     }
 
+    /**
+     * A stored timestamp is too far ahead of the clock for a new leader to start above it.
+     *
+     * @param aheadMillis the stored timestamp minus the wall clock
+     */
+    record StoredTimestampIgnored(String key, long aheadMillis) implements PlacementEvent {
+        @Override
+        public Severity severity() {
+            return Severity.WARN;
+        }
+
+        @Override
+        public String message() {
+            return "a stored safe point or timestamp is further ahead of the clock than"
+                    + " max-gap-reset-ts allows, so TSO timestamps stay below it: key="
+                    + key
+                    + " ahead_of_clock="
+                    + aheadMillis
+                    + "ms. Run 'pdctl doctor' for the command that corrects it";
+        }
+    }
+
     /** Replaces {@link ClockBehind} while the lead of a recovery explains the difference. */
     record RecoveryLead(Recovery recovery, long aheadMillis) implements PlacementEvent {
         @Override

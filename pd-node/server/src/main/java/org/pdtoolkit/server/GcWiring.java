@@ -1,6 +1,7 @@
 package org.pdtoolkit.server;
 
 import java.util.List;
+import org.pdtoolkit.cluster.gc.FutureTimestamps;
 import org.pdtoolkit.cluster.gc.GcHolds;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -9,6 +10,7 @@ import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.gc.GcCalls;
 import org.pdtoolkit.pdapi.grpc.gc.LegacyGcCalls;
 import org.pdtoolkit.pdapi.http.gc.ComponentEndpoints;
+import org.pdtoolkit.pdapi.http.gc.FutureTimestampEndpoints;
 import org.pdtoolkit.pdapi.http.gc.GcEndpoints;
 import org.pdtoolkit.pdapi.http.gc.GcHoldEndpoints;
 import org.pdtoolkit.pdapi.metrics.GcMetrics;
@@ -50,7 +52,14 @@ final class GcWiring implements Wiring {
                 new GcEndpoints(placement.cluster(), safePoints),
                 new ComponentEndpoints(placement.store(), readPool.executor()),
                 new GcHoldEndpoints(
-                        placement.cluster(), new GcHolds(safePoints, cluster.scheduling())));
+                        placement.cluster(), new GcHolds(safePoints, cluster.scheduling())),
+                new FutureTimestampEndpoints(
+                        placement.cluster(),
+                        new FutureTimestamps(
+                                safePoints,
+                                cluster.timestamps(),
+                                cluster.scheduling(),
+                                () -> placement.driver().allocateGlobalTimestamps(1))));
     }
 
     @Override

@@ -12,6 +12,8 @@ import java.util.concurrent.TimeoutException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.member.NodeRuntime;
@@ -117,6 +119,7 @@ final class PlacementWiring implements Wiring {
                 config.leaderPriorityCheckMillis(),
                 Bytes.wrap(self.toByteArray()),
                 PlacementWiring::memberIdOf,
+                stored -> ConfigDocument.of(stored).get(ServerRows.MAX_GAP_RESET_TS),
                 deployPath(),
                 node.announcedVersion(),
                 BuildId.CURRENT,

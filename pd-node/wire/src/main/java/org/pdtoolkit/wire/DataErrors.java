@@ -88,6 +88,11 @@ public enum DataErrors implements ErrorRow {
             ErrorForm.header(ErrorType.UNKNOWN, 409),
             "the PD leader is too new to have heard from every running store",
             "try again in 20 seconds"),
+    GC_LOWERED_STORES_RUNNING(
+            "PD-1716",
+            ErrorForm.header(ErrorType.UNKNOWN, 409),
+            "stores %s may be running, and TiKV panics when the GC safe point goes back",
+            "stop these stores, and try again 20 seconds later"),
 
     // Errors about keyspaces.
     KEYSPACE_NOT_FOUND(

@@ -14,7 +14,8 @@ import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
- * The state transitions of safe points and barriers. Every transition preserves these invariants:
+ * The state transitions of safe points and barriers. Every transition except {@link #lower}
+ * preserves these invariants:
  *
  * <ul>
  *   <li>neither safe point ever decreases;
@@ -143,6 +144,18 @@ public final class GcRules {
                         : state;
         return advanceGcSafePoint(
                 allowed, max(state.gcSafePoint(), min(target, allowed.txnSafePoint())));
+    }
+
+    /** Lowers the safe points that are above {@code limit}, to correct a client's wrong value. */
+    static GcState lower(GcState state, long limit) {
+        Barrier worker = state.barriers().get(GC_WORKER);
+        GcState lowered =
+                state.withTxnSafePoint(min(state.txnSafePoint(), limit))
+                        .withGcSafePoint(min(state.gcSafePoint(), limit));
+        return worker != null && less(limit, worker.ts())
+                ? lowered.withBarriers(
+                        with(state.barriers(), new Barrier(GC_WORKER, limit, Barrier.NEVER)))
+                : lowered;
     }
 
     /** Returns {@code target}, or the timestamp of the oldest unexpired barrier before it. */

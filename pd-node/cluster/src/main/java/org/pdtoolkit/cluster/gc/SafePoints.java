@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
@@ -320,6 +321,50 @@ public final class SafePoints {
                                         : state;
                             });
                     return states;
+                });
+    }
+
+    /**
+     * Returns the safe points of the scopes whose txn safe point is above {@code limit}, by
+     * keyspace id. That includes every scope whose GC safe point is above it.
+     */
+    CompletableFuture<Map<Long, GcState>> above(long limit) {
+        return store.read(
+                view -> {
+                    List<GcScope> scopes = new ArrayList<>(List.of(GcScope.SHARED));
+                    keyspaces.all().forEach(keyspace -> scopes.add(legacyScope(keyspace)));
+                    Map<Long, GcState> found = new TreeMap<>();
+                    for (GcScope scope : scopes) {
+                        readable(view, scope)
+                                .filter(state -> GcRules.less(limit, state.txnSafePoint()))
+                                .ifPresent(state -> found.put(scope.keyspaceId(), state));
+                    }
+                    return found;
+                });
+    }
+
+    /** Returns a scope's safe points, or empty if one is malformed, which its readers report. */
+    private static Optional<GcState> readable(GcStore.View view, GcScope scope) {
+        try {
+            return Optional.of(view.state(scope, BarrierSelection.NONE));
+        } catch (ApiException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Lowers a scope's txn safe point to {@code limit}.
+     *
+     * @param gcToo whether the GC safe point may be lowered; if not, it limits the txn safe point
+     */
+    CompletableFuture<GcState> lower(long keyspaceId, long limit, boolean gcToo) {
+        return change(
+                legacyScope(keyspaceId),
+                BarrierSelection.scoped(GcRules.GC_WORKER),
+                s -> {
+                    GcState next =
+                            GcRules.lower(s, gcToo ? limit : GcRules.max(limit, s.gcSafePoint()));
+                    return new GcChange<>(next, next);
                 });
     }
 

@@ -1,6 +1,7 @@
 package org.pdtoolkit.cluster.store;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -219,6 +220,32 @@ public final class ClusterTimestamps {
                         throw new ApiException(ClusterErrors.EXTERNAL_TIMESTAMP_BACKWARDS);
                     }
                     return written(KeyPath.EXTERNAL_TIMESTAMP, timestamp);
+                });
+    }
+
+    /** Returns the stored min resolved TS and external timestamp above a limit, by path. */
+    public Map<String, Long> above(long limit) {
+        Map<String, Long> found = new LinkedHashMap<>();
+        for (String path : List.of(KeyPath.MIN_RESOLVED_TS, KeyPath.EXTERNAL_TIMESTAMP)) {
+            long timestamp = stored(path);
+            if (Long.compareUnsigned(timestamp, limit) > 0) {
+                found.put(path, timestamp);
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Deletes the stored timestamps and the stores' reports that are above a limit. The right
+     * values are unknown, and their writers set them again.
+     */
+    public CompletableFuture<Void> discardAbove(long limit) {
+        return cluster.change(
+                state -> {
+                    resolved.values().removeIf(ts -> Long.compareUnsigned(ts, limit) > 0);
+                    Change.Writes writes = new Change.Writes();
+                    above(limit).keySet().forEach(writes::delete);
+                    return writes.returning(null);
                 });
     }
 

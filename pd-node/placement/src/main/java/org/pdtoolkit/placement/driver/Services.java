@@ -79,7 +79,7 @@ final class Services {
         long saveIntervalNanos = config.tsoSaveIntervalMillis() * NANOS_PER_MILLI;
         clusterTime = new ClusterTime(kv, time, keys.timestamp(), saveIntervalNanos);
         TimestampFloor floor =
-                new TimestampFloor(kv.local(), keys, time, clusterTime, saveIntervalNanos, events);
+                new TimestampFloor(kv.local(), keys, time, clusterTime, config, events);
         timestamps =
                 new TimestampWindow(
                         kv,

@@ -1,14 +1,20 @@
 package org.pdtoolkit.placement.tso;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.placement.EventSink;
+import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.StoredLimits;
 import org.pdtoolkit.placement.TimeSource;
@@ -18,6 +24,10 @@ import org.pdtoolkit.placement.keys.KeyPath;
  * Finds the time below which a new PD leader must not start the global timestamps. That is normally
  * the persisted upper bound. If someone has lowered or deleted the bound, other stored timestamps
  * show how far the cluster has come.
+ *
+ * <p>Clients store those timestamps, and can store wrong ones. While a bound exists, they therefore
+ * move the floor by at most {@code max-gap-reset-ts}. That limit is measured from the clock and not
+ * from the bound, so that repeated elections do not add up.
  *
  * <p>Use only on the "cluster" thread. Reads only the local store.
  */
@@ -30,6 +40,12 @@ public final class TimestampFloor {
      */
     private static final long MARGIN_NANOS = 3_600_000 * NANOS_PER_MILLI;
 
+    /**
+     * The save intervals by which the floor stays below the limit. Each of several elections in
+     * quick succession adds one interval.
+     */
+    private static final long HEADROOM_INTERVALS = 20;
+
     private static final Pattern KEYSPACE_SAFE_POINT = Pattern.compile("\"safe_point\":\\s*(\\d+)");
 
     private final StoreSnapshot store;
@@ -37,6 +53,7 @@ public final class TimestampFloor {
     private final TimeSource time;
     private final ClusterTime clusterTime;
     private final long saveIntervalNanos;
+    private final ToLongFunction<Bytes> maxGapMillisOf;
     private final EventSink events;
 
     public TimestampFloor(
@@ -44,13 +61,14 @@ public final class TimestampFloor {
             KeyPath keys,
             TimeSource time,
             ClusterTime clusterTime,
-            long saveIntervalNanos,
+            PlacementConfig config,
             EventSink events) {
         this.store = store;
         this.keys = keys;
         this.time = time;
         this.clusterTime = clusterTime;
-        this.saveIntervalNanos = saveIntervalNanos;
+        this.saveIntervalNanos = config.tsoSaveIntervalMillis() * NANOS_PER_MILLI;
+        this.maxGapMillisOf = config.maxResetGapMillisOf();
         this.events = events;
     }
 
@@ -60,39 +78,78 @@ public final class TimestampFloor {
      * @param savedNanos the persisted upper bound, or 0 if there is none
      */
     public long nanos(long savedNanos) {
-        boolean lost = savedNanos == 0 && store.get(keys.cluster()) != null;
         long wall = SlewedClock.wallNanos(time.wallMillis());
-        long floor = lost ? estimateLostBound(wall) : savedNanos;
-        long stored = Math.max(clusterWideNanos(), lost ? keyspaceNanos() : 0);
-        boolean overtaken = stored > Math.max(floor, wall);
-        if (overtaken) {
-            floor = stored + MARGIN_NANOS;
-        }
-        if (lost || overtaken) {
+        boolean lost = savedNanos == 0 && store.get(keys.cluster()) != null;
+        long floor = lost ? withoutBound(wall) : withBound(savedNanos, wall);
+        if (floor > savedNanos) {
             events.accept(new PlacementEvent.BoundReplaced(lost, (floor - wall) / NANOS_PER_MILLI));
         }
         return floor;
     }
 
+    private long withoutBound(long wall) {
+        long floor = estimateLostBound(wall);
+        long stored = Math.max(Collections.max(clusterWideNanos().values()), keyspaceNanos());
+        return stored > floor ? stored + MARGIN_NANOS : floor;
+    }
+
+    private long withBound(long savedNanos, long wall) {
+        long floor = savedNanos;
+        for (Map.Entry<Bytes, Long> entry : clusterWideNanos().entrySet()) {
+            long stored = entry.getValue();
+            if (stored <= Math.max(savedNanos, wall)) {
+                continue;
+            }
+            long cluster = clusterNanos(wall);
+            long ceiling = ceilingNanos(Math.min(wall, cluster));
+            if (stored <= ceiling) {
+                floor = Math.max(floor, Math.min(stored + MARGIN_NANOS, ceiling));
+            } else if (stored <= cluster && cluster - savedNanos > MARGIN_NANOS) {
+                // This member saw the timestamps get that far, so the bound has been lowered.
+                floor = Math.max(floor, cluster + saveIntervalNanos);
+            } else {
+                events.accept(
+                        new PlacementEvent.StoredTimestampIgnored(
+                                entry.getKey().toUtf8(), (stored - wall) / NANOS_PER_MILLI));
+            }
+        }
+        return floor;
+    }
+
+    /** Returns the highest floor that a client's value may cause. */
+    private long ceilingNanos(long clock) {
+        KeyValue config = store.get(keys.of(KeyPath.CONFIG));
+        long gapMillis = maxGapMillisOf.applyAsLong(config == null ? null : config.value());
+        long clockMillis = clock / NANOS_PER_MILLI;
+        long gapMax = SlewedClock.WALL_MILLIS_MAX - clockMillis;
+        return (clockMillis + Math.max(0, Math.min(gapMillis, gapMax))) * NANOS_PER_MILLI
+                - HEADROOM_INTERVALS * saveIntervalNanos;
+    }
+
+    private long clusterNanos(long wall) {
+        return clusterTime.known() ? clusterTime.estimateNanos(time.monotonicNanos()) : wall;
+    }
+
     /** The last leader saved a bound at most one interval ahead of its clock. */
     private long estimateLostBound(long wall) {
-        long clock = clusterTime.known() ? clusterTime.estimateNanos(time.monotonicNanos()) : wall;
+        long clock = clusterNanos(wall);
         List<KeyValue> local = new ArrayList<>();
         store.forEach(KeyRange.prefix(keys.allocator("")), local::add);
         long localMillis = StoredLimits.of(keys, local, 0).timestampMillis();
         return Math.max(Math.max(wall, clock) + saveIntervalNanos, toNanos(localMillis));
     }
 
-    private long clusterWideNanos() {
-        long highest = parse(store.get(KeyPath.TXN_SAFE_POINT), 10);
+    private Map<Bytes, Long> clusterWideNanos() {
+        Map<Bytes, Long> byKey = new TreeMap<>();
+        byKey.put(KeyPath.TXN_SAFE_POINT, parse(store.get(KeyPath.TXN_SAFE_POINT), 10));
         for (String path :
                 List.of(
                         KeyPath.GC_SAFE_POINT,
                         KeyPath.MIN_RESOLVED_TS,
                         KeyPath.EXTERNAL_TIMESTAMP)) {
-            highest = Math.max(highest, parse(store.get(keys.of(path)), 16));
+            byKey.put(keys.of(path), parse(store.get(keys.of(path)), 16));
         }
-        return highest;
+        return byKey;
     }
 
     /** Counts only without a bound, so that one tenant cannot move the timestamps of all. */

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -327,6 +329,132 @@ class TimestampsTest {
         failOver(cluster, false, path, value);
 
         assertTrue(physical(cluster.node(2)) < cluster.node(2).wall() + 5_000);
+    }
+
+    /** Every value that a client can store, with the format of its timestamp. */
+    private static final Map<String, String> CLIENT_VALUES =
+            new TreeMap<>(
+                    Map.of(
+                            "gc/safe_point", "%1$x",
+                            "raft/min_resolved_ts", "%1$x",
+                            "raft/external_timestamp", "%1$x",
+                            "/tidb/store/gcworker/saved_safe_point", "%2$s",
+                            "/tidb/server/minstartts/a", "%2$s",
+                            "gc/safe_point/service/gc_worker", "{\"safe_point\":%2$s}",
+                            "gc/safe_point/service/cdc", "{\"safe_point\":%2$s}",
+                            "keyspaces/gc_safe_point/00000007", "{\"safe_point\":%2$s}",
+                            "/keyspaces/tidb/7/tidb/store/gcworker/saved_safe_point", "%2$s"));
+
+    private static void store(SimCluster cluster, String path, long timestamp) {
+        put(
+                cluster,
+                path,
+                CLIENT_VALUES.get(path).formatted(timestamp, Long.toUnsignedString(timestamp)));
+    }
+
+    private static void put(SimCluster cluster, String path, String value) {
+        Bytes key = path.startsWith("/") ? Bytes.utf8(path) : cluster.keys().of(path);
+        cluster.store.apply(Op.Put.of(key, Bytes.utf8(value)));
+    }
+
+    /** Moves the leadership between members 1 and 2, and returns the new leader. */
+    private static SimNode changeLeader(SimCluster cluster) {
+        SimNode old = cluster.node(cluster.node(1).serving() ? 1 : 2);
+        SimNode next = cluster.node(old == cluster.node(1) ? 2 : 1);
+        old.crash();
+        cluster.run(1_100 * MILLI);
+        cluster.raft.elect(next);
+        cluster.await(next::serving);
+        old.restart();
+        return next;
+    }
+
+    @Test
+    void noValueBeyondTheLimitMovesTheTimestamps() {
+        for (String path : CLIENT_VALUES.keySet()) {
+            SimCluster cluster = SimCluster.serving();
+            long wall = cluster.node(1).wall();
+            for (long wrong :
+                    List.of(
+                            Timestamps.of(wall + 25 * HOUR_MILLIS, 0),
+                            wall * 1_000_000,
+                            Long.MAX_VALUE,
+                            Long.MIN_VALUE,
+                            -1L)) {
+                store(cluster, path, wrong);
+                cluster.run(4 * SECOND);
+                SimNode leader = changeLeader(cluster);
+                assertTrue(physical(leader) < leader.wall() + 5_000, path + " " + wrong);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {86_400_000, 7_200_000, 600_000, 0, -1})
+    void valuesJustInsideTheLimitDoNotAddUp(long gapMillis) {
+        SimCluster cluster = SimCluster.serving();
+        put(cluster, KeyPath.CONFIG, Long.toString(gapMillis));
+        SimNode leader = cluster.node(1);
+        for (int round = 0; round < 6; round++) {
+            long base = round % 2 == 0 ? leader.wall() : physical(leader);
+            long inside = base + gapMillis - 90_000;
+            CLIENT_VALUES.keySet().forEach(path -> store(cluster, path, Timestamps.of(inside, 0)));
+            // Long enough to lose the lead that any fast failover causes.
+            cluster.run(20 * SECOND);
+            leader = changeLeader(cluster);
+            long lead = physical(leader) - leader.wall();
+            assertTrue(lead <= Math.max(gapMillis, 5_000), "round " + round + ": " + lead);
+            assertTrue(round % 2 == 1 || physical(leader) > inside);
+        }
+    }
+
+    @Test
+    void theLargestLimitDoesNotOverflow() {
+        SimCluster cluster = SimCluster.serving();
+        put(cluster, KeyPath.CONFIG, Long.toString(Long.MAX_VALUE));
+        long stored = cluster.node(1).wall() + 100 * HOUR_MILLIS;
+        store(cluster, "gc/safe_point", Timestamps.of(stored, 0));
+
+        assertTrue(physical(changeLeader(cluster)) > stored);
+    }
+
+    @Test
+    void aWrongValueIsLoggedAndDoesNotHideAPlausibleOne() {
+        SimCluster cluster = SimCluster.serving();
+        long wall = cluster.node(1).wall();
+        store(cluster, "raft/min_resolved_ts", wall * 1_000_000);
+        store(cluster, "gc/safe_point", Timestamps.of(wall + 3 * HOUR_MILLIS, 0));
+        SimNode leader = changeLeader(cluster);
+
+        assertEquals(4, (physical(leader) - wall) / HOUR_MILLIS);
+        assertTrue(
+                leader.events.stream()
+                        .map(PlacementEvent::message)
+                        .anyMatch(text -> text.contains("raft/min_resolved_ts ahead_of_clock=")));
+    }
+
+    @Test
+    void aLostBoundIsReplacedByValuesBeyondTheLimit() {
+        SimCluster cluster = SimCluster.serving();
+        long stored = cluster.node(1).wall() + 1_000 * HOUR_MILLIS;
+        failOver(cluster, true, "gc/safe_point", Long.toHexString(Timestamps.of(stored, 0)));
+
+        assertTrue(physical(cluster.node(2)) > stored);
+    }
+
+    @Test
+    void aLoweredBoundIsReplacedIfTheMemberSawTimestampsBeyondTheLimit() {
+        SimCluster cluster = SimCluster.serving();
+        long wall = cluster.node(1).wall();
+        long ahead = Timestamps.of(wall + 1_000 * HOUR_MILLIS, 0);
+        CompletableFuture<?> reset = cluster.node(1).driver().resetTimestamp(ahead, Long.MAX_VALUE);
+        cluster.await(reset::isDone);
+        cluster.run(5 * SECOND);
+        long last = physical(cluster.node(1));
+        cluster.store.apply(Op.Put.of(cluster.keys().timestamp(), Bytes.ofLong(wall * MILLI)));
+        failOver(cluster, false, "gc/safe_point", Long.toHexString(ahead));
+
+        assertTrue(physical(cluster.node(2)) > last);
     }
 
     @Test

@@ -136,6 +136,8 @@ public final class SimNode {
                         PlacementConfig.DEFAULT_LEADER_PRIORITY_CHECK_MILLIS,
                         memberValue(id),
                         SimNode::memberIdOf,
+                        // Here the stored configuration is only max-gap-reset-ts, in milliseconds.
+                        stored -> stored == null ? 86_400_000 : Long.parseLong(stored.toUtf8()),
                         "/deploy/" + name,
                         "1.0",
                         "abc",

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.ConfigDocument;
+import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.kv.machine.KvLimits;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.ReconfigurationRules;
@@ -78,6 +80,7 @@ record SimulationOptions(
                 PlacementConfig.DEFAULT_LEADER_PRIORITY_CHECK_MILLIS / 10,
                 Bytes.ofLong(node.runtime().consensus().memberId()),
                 value -> OptionalLong.of(value.toLong()),
+                stored -> ConfigDocument.of(stored).get(ServerRows.MAX_GAP_RESET_TS),
                 "/deploy/" + node.name,
                 "1",
                 "",

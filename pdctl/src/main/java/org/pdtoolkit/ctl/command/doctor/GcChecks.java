@@ -21,9 +21,6 @@ import org.pdtoolkit.ctl.tidb.GcHolders;
 
 /** Checks that GC advances in every keyspace, and names what holds it back. */
 final class GcChecks {
-    /** Covers the time between the reads of the timestamps and of the safe points. */
-    private static final Duration AHEAD_MAX = Duration.ofMinutes(1);
-
     static final String CHECK = "gc";
 
     /** The default gc-ttl of TiCDC and tidb_gc_max_wait_time of TiDB. */
@@ -76,7 +73,8 @@ final class GcChecks {
                     JsonNumbers.unsigned(state, "keyspace_id"),
                     JsonNumbers.unsigned(state, "gc_safe_point"));
         }
-        aheadOfTimestamps(points);
+        report.attempt(
+                CHECK, () -> new FutureTimestampChecks(cluster, commands, report).run(points));
         Map<Long, Long> running = new TreeMap<>(points);
         running.values().removeIf(ts -> ts == 0);
         boolean globallyHeld =
@@ -115,31 +113,6 @@ final class GcChecks {
                                                 : " old")
                                         + progress(point))
                         + (states == null ? "; this server does not report keyspaces" : ""));
-    }
-
-    /** Fails for a safe point that lies beyond the cluster's timestamps. */
-    private void aheadOfTimestamps(Map<Long, Long> points) {
-        double tsoMillis =
-                cluster.metrics().values().stream()
-                        .mapToDouble(metrics -> metrics.sum("pd_cluster_tso", "type=\"tso\""))
-                        .max()
-                        .orElse(0);
-        Instant current = tsoMillis > 0 ? Instant.ofEpochMilli((long) tsoMillis) : now;
-        points.values().stream()
-                .map(Times::ofTso)
-                .max(Comparator.naturalOrder())
-                .filter(point -> point.isAfter(current.plus(AHEAD_MAX)))
-                .ifPresent(
-                        point ->
-                                report.failed(
-                                        CHECK,
-                                        "a GC safe point is "
-                                                + Times.span(Duration.between(current, point))
-                                                + " ahead of the timestamps, so TiDB refuses reads"
-                                                + " and GC may remove new writes",
-                                        "stop the writes, and move the timestamps past "
-                                                + Times.utc(point)
-                                                + " with POST /pd/api/v1/admin/reset-ts"));
     }
 
     private String progress(long point) {

@@ -41,7 +41,8 @@ public final class GcStateCommand {
                                                 + GcStates.NO_KEYSPACE
                                                 + " for the null keyspace")
                                 .example(EXAMPLE))
-                .with(GcHoldCommand.node());
+                .with(GcHoldCommand.node())
+                .with(GcCorrectCommand.node());
     }
 
     private static CommandNode barriers(CommandNode node) {

@@ -158,7 +158,8 @@ public final class CheckDescriptions {
     private void other() {
         add(
                 "gc",
-                "Fails if a GC safe point is ahead of the timestamps. Warns if GC is"
+                "Fails if a safe point, the min resolved TS or the external timestamp is ahead"
+                        + " of the timestamps. Warns if GC is"
                         + " more than %d hours behind and does not keep pace, or if a"
                         + " transaction has held it back for %d hours. Warns of a changefeed or"
                         + " paused log backup that has used a quarter of the time in which it can"

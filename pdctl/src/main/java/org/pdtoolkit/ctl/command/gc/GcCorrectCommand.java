@@ -1,0 +1,40 @@
+package org.pdtoolkit.ctl.command.gc;
+
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Confirmation;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.WriteResults;
+import org.pdtoolkit.ctl.client.Response;
+
+/** {@code gc-state correct}: corrects the stored values that are ahead of the timestamps. */
+final class GcCorrectCommand {
+    private static final String PATH = "/pd/api/v1/gc/future-timestamps";
+
+    private GcCorrectCommand() {}
+
+    static CommandNode node() {
+        return Confirmation.flag(
+                        CommandNode.command(
+                                        "correct",
+                                        "Lowers safe points that are ahead of the timestamps.",
+                                        GcCorrectCommand::correct)
+                                .needsCluster()
+                                .schema("success"))
+                .flag("--force", "lower a GC safe point although stores may be running")
+                .about(
+                        "Sets each safe point that is more than a minute ahead to the current"
+                                + " timestamp, in all keyspaces. Deletes such a min resolved TS or"
+                                + " external timestamp. 'pdctl doctor' lists the values. TiKV"
+                                + " panics when the GC safe point goes back, so PD lowers that one"
+                                + " only after all stores have been stopped for 20 seconds.")
+                .example("pdctl gc-state correct");
+    }
+
+    private static void correct(Invocation call) {
+        Confirmation.ask(
+                call, "safe points that are ahead of the timestamps will go back", "correct");
+        String path = PATH + (call.flag("--force") ? "?force=true" : "");
+        Response response = call.client().delete("correct the stored timestamps", path);
+        call.show(WriteResults.withMessage(response.message(), response.body().strip() + "\n"));
+    }
+}
