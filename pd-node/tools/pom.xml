@@ -40,6 +40,12 @@
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
+      <!-- The JDBC driver for 'storage export' with the format h2. -->
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.pdtoolkit</groupId>
       <artifactId>storage-file</artifactId>
       <version>${project.version}</version>

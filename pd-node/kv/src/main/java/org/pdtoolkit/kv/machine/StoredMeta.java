@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Alarm;
 import org.pdtoolkit.kv.auth.AlarmTable;
@@ -59,6 +60,11 @@ public record StoredMeta(
                 leases,
                 AuthRecords.load(view),
                 AlarmTable.read(view));
+    }
+
+    /** Passes the id and the granted TTL in seconds of each stored lease to {@code action}. */
+    public static void forEachLease(OrderedStore.View view, BiConsumer<Long, Long> action) {
+        LeaseRecords.load(view, action::accept);
     }
 
     /** Presents the records to the decoders, which read only bounded ranges of {@code META}. */

@@ -263,6 +263,16 @@ class ArchitectureTest {
     }
 
     @Test
+    void onlyTheExportUsesSql() {
+        holds(
+                noClasses()
+                        .that()
+                        .resideOutsideOfPackages("org.pdtoolkit.tools.sql", "org.pdtoolkit.tests..")
+                        .should()
+                        .dependOnClassesThat(type(java.sql.Connection.class)));
+    }
+
+    @Test
     void onlyTestsKnowABackend() {
         holds(
                 noClasses()

@@ -4,30 +4,43 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.start.StopMarker;
+import org.pdtoolkit.storage.OrderedStore;
+import org.pdtoolkit.tools.sql.DatabaseFile;
+import org.pdtoolkit.tools.sql.SqlExport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Implements {@code storage export}, which writes a data directory as a backend-independent stream.
+ * Implements {@code storage export}, which writes a data directory as a backend-independent stream,
+ * or as an H2 database for SQL queries.
  */
 @Command(
         name = "export",
         description =
                 "Exports a data directory as one checksummed, backend-independent"
-                        + " stream. The export contains all keys and values, so protect it"
+                        + " stream, or as an H2 database for SQL queries. The export contains all"
+                        + " keys and values, so protect it"
                         + " accordingly.",
         footer = {
             "Examples:",
             "  pd-node storage export /var/lib/pd-node/pd1 --output pd1.export",
-            "  pd-node storage export /var/lib/pd-node/pd1 --output - | gzip > pd1.gz"
+            "  pd-node storage export /var/lib/pd-node/pd1 --output - | gzip > pd1.gz",
+            "  pd-node storage export /var/lib/pd-node/pd1 --format h2 --output pd1.mv.db"
         })
 final class ExportCommand extends ProgressCommand {
     private static final String STANDARD_OUTPUT = "-";
+
+    /** The values of {@code --format}. */
+    enum Format {
+        stream,
+        h2
+    }
 
     @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
     private Path directory;
@@ -41,9 +54,24 @@ final class ExportCommand extends ProgressCommand {
                             + " replaced only when the export is complete.")
     private String output;
 
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            defaultValue = "stream",
+            description =
+                    "stream, which import reads, or h2: a database with tables for keys,"
+                            + " revisions, leases, members, log entries, stores, regions and"
+                            + " peers. A database cannot be imported, and never replaces a file."
+                            + " Its name gets the suffix .mv.db if FILE lacks it. Default: stream.")
+    private Format format;
+
     @Override
     public Integer call() throws IOException {
         Progress progress = progress();
+        if (format == Format.h2) {
+            exportDatabase(progress);
+            return ExitCode.OK.number();
+        }
         try (SourceDirectory source = SourceDirectory.open(directory)) {
             if (Files.exists(StopMarker.REMOVED.in(directory))) {
                 streams()
@@ -62,7 +90,7 @@ final class ExportCommand extends ProgressCommand {
                 printResult(streams().err(), progress, encoder);
                 return ExitCode.OK.number();
             }
-            requireOutside();
+            requireOutside(Path.of(output));
             try (ExportFile file = ExportFile.create(Path.of(output))) {
                 ContentEncoder encoder = new ContentEncoder(file.stream());
                 reportRegionDamage(
@@ -74,8 +102,48 @@ final class ExportCommand extends ProgressCommand {
         return ExitCode.OK.number();
     }
 
-    private void requireOutside() throws IOException {
-        Path file = Path.of(output).toAbsolutePath().normalize();
+    private void exportDatabase(Progress progress) throws IOException {
+        Path file = databasePath();
+        try (SourceDirectory source = SourceDirectory.open(directory);
+                SqlExport database = new SqlExport(file)) {
+            requireOutside(file.toAbsolutePath().getParent().toRealPath().resolve("file"));
+            database.open();
+            reportRegionDamage(
+                    ContentSource.read(source.storage(), ContentSink.all(database, progress)));
+            try (OrderedStore.View view = source.storage().ordered().view()) {
+                database.publish(view, progress::step)
+                        .forEach(note -> streams().err().println("note: " + note));
+            }
+        }
+        streams().out().println(directory + ": exported to " + file + ": " + progress.counts());
+        if (!DatabaseFile.fitsInUrl(file.toRealPath())) {
+            streams()
+                    .err()
+                    .println("note: to open the file, move it to a path without ';' and '\\'");
+        }
+    }
+
+    private Path databasePath() {
+        if (output.equals(STANDARD_OUTPUT)) {
+            throw usageError("--format h2 cannot write to standard output; give a file name");
+        }
+        if (output.isEmpty() || output.endsWith("/") || Files.isDirectory(Path.of(output))) {
+            throw usageError("'" + output + "' is a directory; give the name of the output file");
+        }
+        Path file =
+                Path.of(
+                        output.endsWith(DatabaseFile.SUFFIX)
+                                ? output
+                                : output + DatabaseFile.SUFFIX);
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new OfflineException(
+                    ExitCode.USAGE, file + ": already exists; delete it or choose another name");
+        }
+        return file;
+    }
+
+    private void requireOutside(Path outputFile) throws IOException {
+        Path file = outputFile.toAbsolutePath().normalize();
         Path parent = file.getParent();
         Path real = parent.toFile().exists() ? parent.toRealPath() : parent;
         if (real.startsWith(directory.toRealPath())) {

@@ -72,13 +72,23 @@ public final class Progress implements ContentSink {
 
     private void advance(long size) {
         bytes += size;
+        show(null);
+    }
+
+    /** Reports a step that follows the stream, at most once per second. */
+    void step(String name) {
+        show(name);
+    }
+
+    private void show(String step) {
         if (!shown) {
             return;
         }
         long now = System.nanoTime();
         if (now - nextNanos >= 0) {
             nextNanos = now + INTERVAL_NANOS;
-            err.println(verb + ": " + counts() + ", " + (now - started) / INTERVAL_NANOS + " s");
+            String state = step == null ? counts() : step;
+            err.println(verb + ": " + state + ", " + (now - started) / INTERVAL_NANOS + " s");
         }
     }
 
