@@ -125,4 +125,18 @@ public interface LogStore {
      * @throws StorageException.Failed on an I/O error
      */
     void reset(long index, long term, HardState state);
+
+    /**
+     * Performs one step of releasing the disk space of discarded entries, writing about {@code
+     * bytes} bytes. Blocks until the step is done. Changes neither the log nor what survives a
+     * crash. A backend whose {@link #compact} releases the space need not implement this. See rule
+     * STO-07.
+     *
+     * @return whether more work remains; repeated calls eventually return {@code false}
+     * @throws StorageException.Full if the disk is full; the log is unaffected
+     * @throws StorageException.Failed on an I/O error
+     */
+    default boolean reclaim(long bytes) {
+        return false;
+    }
 }

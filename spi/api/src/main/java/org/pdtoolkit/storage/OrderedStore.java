@@ -147,6 +147,7 @@ public interface OrderedStore {
      * the step is done. Call only from the store's single writer thread.
      *
      * <p>ORD-08: reclaiming changes neither the contents of the store nor what survives a crash.
+     * Rule STO-07 says how much space must come back.
      *
      * @return whether more work remains; repeated calls eventually return {@code false}
      * @throws StorageException.Full if the disk is full; reads are unaffected

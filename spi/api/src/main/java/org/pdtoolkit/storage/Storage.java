@@ -19,6 +19,15 @@ package org.pdtoolkit.storage;
  * <p>STO-05: on a read-only file system, opening throws {@code Failed} with the name of the
  * directory and changes nothing.
  *
+ * <p>STO-07: space comes back. Once {@link OrderedStore#reclaim} and {@link LogStore#reclaim} have
+ * returned {@code false} with no view open, the files hold at most twice the live data, plus an
+ * amount that depends only on the options. A snapshot or a {@link OrderedStore#replace} that is
+ * abandoned, or interrupted by a crash, leaves no space behind after the next {@link
+ * SnapshotStore#retain} and {@link OrderedStore#sync}.
+ *
+ * <p>STO-08: the wall clock has no effect. If it steps in either direction, while the storage is
+ * open or closed, the contents and the disk usage are the same as with a steady clock.
+ *
  * <p>The rules on corruption and failures do not apply to {@link #regions}, which is a cache with
  * its own rules.
  *

@@ -106,6 +106,19 @@ final class Database implements AutoCloseable {
         }
     }
 
+    /** Rewrites the file without its free pages, in one step (STO-07). */
+    synchronized void vacuum() {
+        execute("VACUUM");
+        truncateFiles();
+    }
+
+    /** Truncates the file and its WAL, unless a reader needs their contents. */
+    synchronized void truncateFiles() {
+        execute("PRAGMA wal_checkpoint(PASSIVE)");
+        // The first commit after a complete checkpoint shortens the WAL to journal_size_limit.
+        transaction(true, () -> {});
+    }
+
     /** Runs a statement. Each parameter is a number or {@link Bytes}. */
     synchronized void execute(String sql, Object... parameters) {
         fuse.check();

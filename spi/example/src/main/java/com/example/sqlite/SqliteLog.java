@@ -178,4 +178,10 @@ final class SqliteLog implements LogStore {
         terms.clear();
         terms.put(index, term);
     }
+
+    @Override
+    public boolean reclaim(long bytes) {
+        database.vacuum();
+        return false;
+    }
 }

@@ -128,7 +128,12 @@ final class SqliteSnapshots implements SnapshotStore {
                 () -> {
                     database.execute("DELETE FROM parts WHERE serial IN " + old, count);
                     database.execute("DELETE FROM published WHERE serial IN " + old, count);
+                    if (!writing.get()) {
+                        database.execute(
+                                "DELETE FROM parts WHERE serial NOT IN (SELECT serial FROM published)");
+                    }
                 });
+        database.vacuum();
     }
 
     private final class PartWriter extends Writer {

@@ -30,6 +30,9 @@ final class SqliteState implements OrderedStore {
     private volatile long durableIndex;
     private volatile Usage usage;
 
+    /** Whether a replacement, also one of an earlier process, may have extended the WAL. */
+    private boolean walMayBeLarge = true;
+
     SqliteState(Database database, Path file, Database.Settings settings, Fuse fuse) {
         this.database = database;
         this.file = file;
@@ -100,6 +103,10 @@ final class SqliteState implements OrderedStore {
     public void sync() {
         database.transaction(true, () -> {});
         durableIndex = applied.index();
+        if (walMayBeLarge) {
+            database.truncateFiles();
+            walMayBeLarge = false;
+        }
     }
 
     @Override
@@ -109,6 +116,7 @@ final class SqliteState implements OrderedStore {
 
     @Override
     public void replace(Iterator<Batch.Write> writes, AppliedState next) {
+        walMayBeLarge = true;
         write(
                 true,
                 next,
@@ -121,6 +129,13 @@ final class SqliteState implements OrderedStore {
                     }
                 });
         durableIndex = next.index();
+    }
+
+    @Override
+    public boolean reclaim(long bytes) {
+        database.vacuum();
+        measure();
+        return false;
     }
 
     /** Changes the pairs and the applied state in one transaction (ORD-04). */

@@ -412,9 +412,13 @@ final class BlockFile implements AutoCloseable {
      *     call can be retried
      */
     void force() throws IOException {
-        if (pending.isEmpty() && length == durableLength) {
-            return;
+        if (!pending.isEmpty() || length != durableLength) {
+            appendBatch();
         }
+    }
+
+    /** Like {@link #force}, but writes and syncs the journal even if nothing has changed. */
+    void appendBatch() throws IOException {
         ByteBuffer batch = encode(pending, length);
         if (!journal.hasRoomFor(batch.remaining())
                 || journaled.size() + pending.size() > heldBlocksMax && !journaled.isEmpty()) {

@@ -37,6 +37,9 @@ final class H2LogStore implements LogStore {
     /** Maximum number of compacted entries removed per write. */
     private static final int REMOVED_PER_CALL = 1024;
 
+    /** The number of writes after which their chunks are merged. */
+    private static final int MERGE_INTERVAL = 128;
+
     private final VersionedStore store;
     private final Fuse fuse;
 
@@ -45,6 +48,7 @@ final class H2LogStore implements LogStore {
     private Log log;
     private long last;
     private long lowestStored;
+    private long writes;
 
     /** The log's metadata, its hard state, and the index and term of the last compacted entry. */
     private record Log(Bytes metadata, HardState hard, long base, long baseTerm) {
@@ -78,6 +82,7 @@ final class H2LogStore implements LogStore {
                 path,
                 setup,
                 cacheBytes,
+                VersionedStore.PageSize.SMALL,
                 versioned -> {
                     H2LogStore opened = new H2LogStore(versioned, setup.fuse());
                     opened.load();
@@ -177,6 +182,10 @@ final class H2LogStore implements LogStore {
     public void append(HardState state, List<LogRecord> appended) {
         requireInitialised();
         Contract.requireConsecutive(appended, firstIndex(), last);
+        if (appended.isEmpty() && state.equals(log.hard()) && lowestStored > log.base()) {
+            store.probe(); // The caller only checks that the disk responds.
+            return;
+        }
         long newLast = appended.isEmpty() ? last : appended.get(appended.size() - 1).index();
         write(
                 new Log(log.metadata(), state, log.base(), log.baseTerm()),
@@ -207,7 +216,27 @@ final class H2LogStore implements LogStore {
             throw new IllegalArgumentException(
                     "cannot reset the log to a negative index: " + index);
         }
+        store.trimWithNextSave();
         write(new Log(log.metadata(), state, index, term), index, entries::clear);
+    }
+
+    @Override
+    public boolean reclaim(long bytes) {
+        fuse.check();
+        if (log.metadata() == null) {
+            return false;
+        }
+        if (lowestStored <= log.base()) {
+            write(log, last, () -> {});
+            return true;
+        }
+        try {
+            return store.reclaim(bytes);
+        } catch (StorageException.Full e) {
+            store.discard();
+            load();
+            throw e;
+        }
     }
 
     /** Applies a change and saves it as one durable version. On failure the log is unchanged. */
@@ -216,6 +245,9 @@ final class H2LogStore implements LogStore {
             change.run();
             long lowest = removeCompacted(next.base());
             records.put(RECORD, next.encode());
+            if (++writes % MERGE_INTERVAL == 0) {
+                store.mergeSmallChunks();
+            }
             store.save();
             lowestStored = lowest;
         } catch (StorageException.Full e) {

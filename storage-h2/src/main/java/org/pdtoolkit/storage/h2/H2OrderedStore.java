@@ -31,7 +31,8 @@ import org.pdtoolkit.storage.support.Fuse;
  * <p>A commit changes the maps in memory. An MVStore version is saved by {@link #sync} or when the
  * unsaved changes grow large. {@link #replace} fills the maps of the next generation, saving in
  * bounded steps. The new maps stay invisible until the final save switches the state record to that
- * generation; the maps of other generations are then removed.
+ * generation. The maps of other generations are then removed, and their space is released. After a
+ * crash, the first write does that.
  *
  * <p>Only one thread may write. Any thread may call {@link #view}, {@link #applied}, {@link
  * #durableIndex} and {@link #usage}.
@@ -62,6 +63,7 @@ final class H2OrderedStore implements OrderedStore {
                 path,
                 setup,
                 setup.options().cacheBytes(),
+                VersionedStore.PageSize.LARGE,
                 versioned -> {
                     H2OrderedStore opened = new H2OrderedStore(versioned, setup.fuse());
                     opened.load();
@@ -121,6 +123,7 @@ final class H2OrderedStore implements OrderedStore {
             if (name.startsWith("space.") && !current) {
                 // Open the map with explicit data types, or MVStore would use its defaults.
                 store.store().removeMap(store.map(name, BytesType.INSTANCE, BytesType.INSTANCE));
+                store.trimWithNextSave();
             }
         }
     }
@@ -214,6 +217,7 @@ final class H2OrderedStore implements OrderedStore {
             if (!done && !fuse.blown()) {
                 records.put(RECORD, encode(image.applied(), generation));
                 removeOtherGenerations();
+                trim();
             }
         }
         generation = next;
@@ -221,6 +225,12 @@ final class H2OrderedStore implements OrderedStore {
         publish(applied);
         durableIndex = applied.index();
         removeOtherGenerations();
+        trim();
+    }
+
+    /** Releases the space of removed maps, but not if most of the state would have to move. */
+    private void trim() {
+        store.trim(VersionedStore.GARBAGE_FACTOR);
     }
 
     @Override

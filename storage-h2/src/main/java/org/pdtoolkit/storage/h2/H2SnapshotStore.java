@@ -31,6 +31,7 @@ import org.pdtoolkit.storage.support.Fuse;
  * <p>Keys are big endian, so the last key in {@code published} is the newest snapshot. Parts are
  * saved in bounded steps as they are written, and the snapshot becomes visible when its {@code
  * published} row is saved. Parts without such a row were left by a crash and are removed at open.
+ * The next write or {@link #retain} releases their space.
  *
  * <p>Thread-safe, but only one writer may be open at a time.
  */
@@ -56,6 +57,7 @@ final class H2SnapshotStore implements SnapshotStore {
                 path,
                 setup,
                 cacheBytes,
+                VersionedStore.PageSize.LARGE,
                 versioned -> {
                     H2SnapshotStore opened = new H2SnapshotStore(versioned, setup.fuse());
                     opened.removeUnpublished();
@@ -84,6 +86,7 @@ final class H2SnapshotStore implements SnapshotStore {
                 key != null && key.compareTo(end) < 0;
                 key = parts.higherKey(key)) {
             parts.remove(key);
+            store.trimWithNextSave();
         }
     }
 
@@ -169,6 +172,7 @@ final class H2SnapshotStore implements SnapshotStore {
             removed.keySet().forEach(published::remove);
             store.save();
             removed.values().forEach(row -> removeParts(Row.decode(row).serial()));
+            store.trim(1);
         } catch (StorageException.Full e) {
             published.putAll(removed);
             throw e;
@@ -258,6 +262,7 @@ final class H2SnapshotStore implements SnapshotStore {
                     store.save();
                     if (before != null) {
                         removeParts(Row.decode(before).serial());
+                        store.trim(1);
                     }
                 } catch (StorageException.Full e) {
                     if (before == null) {
@@ -295,6 +300,9 @@ final class H2SnapshotStore implements SnapshotStore {
                 }
                 try {
                     removeParts(serial);
+                    if (count > 0) {
+                        store.trim(1);
+                    }
                 } catch (RuntimeException e) {
                     throw store.translateWriteFailure("discard", e);
                 }

@@ -2,13 +2,17 @@ package org.pdtoolkit.storage.h2;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
+import org.h2.mvstore.SFChunk;
 import org.h2.mvstore.WriteBuffer;
 import org.h2.mvstore.type.DataType;
 import org.pdtoolkit.storage.StorageException;
@@ -20,15 +24,22 @@ import org.pdtoolkit.storage.support.Fuse;
  * atomically.
  *
  * <p>There is no background thread and no auto-commit. The space of old versions is reused as soon
- * as no reader needs them. While the file is larger than twice its live data plus {@code
- * compact-bytes}, saves also do a bounded amount of garbage collection in partly live chunks.
+ * as no reader needs them. The file shrinks in three ways:
+ *
+ * <ul>
+ *   <li>While it is larger than twice its live data plus {@code compact-bytes}, saves also do a
+ *       bounded amount of garbage collection.
+ *   <li>After a bulk deletion, {@link #trim} releases the space that is cheap to release.
+ *   <li>{@link #reclaim} rewrites the whole file.
+ * </ul>
  *
  * <p>Only one thread may write. Any thread may read the maps.
  */
 final class VersionedStore {
-    private static final int PAGE_BYTES = 4096;
+    /** A file may be this many times as large as its live data before garbage is collected. */
+    static final int GARBAGE_FACTOR = 2;
+
     private static final int WRITE_BUFFER_BYTES = 64 << 10;
-    private static final int GARBAGE_FACTOR = 2;
     private static final int FILL_RATE = 90;
 
     /**
@@ -42,20 +53,58 @@ final class VersionedStore {
      */
     private static final int SLICE_FACTOR = 2;
 
+    /** A smaller step would write more metadata than data. */
+    private static final int STEP_BYTES_MIN = 64 << 10;
+
+    /** Trimming rewrites the chunks of which less than this percentage is live. */
+    private static final int TRIM_PERCENT = 25;
+
+    /** The header and the last two commits, which no collection can release. */
+    private static final int FIXED_BYTES = 4 * BlockFile.BLOCK;
+
+    /** Less garbage is not worth the commits that trimming takes. */
+    private static final int TRIM_BYTES_MIN = 2 * FIXED_BYTES;
+
+    /** {@link #mergeSmallChunks} merges the chunks of up to this many blocks. */
+    private static final int SMALL_CHUNK_BLOCKS = 2;
+
+    /** Limits the delay that merging adds to a save. */
+    private static final int MERGE_BYTES_MAX = 512 << 10;
+
+    /**
+     * The size at which a B-tree page is split. Stored pages of another size stay readable.
+     *
+     * @param bytes the limit of its size in memory
+     */
+    record PageSize(int bytes, int keys) {
+        /** For stores that save many changes at once. */
+        static final PageSize LARGE = new PageSize(4096, 48);
+
+        /** For a store that saves each change, and with it a leaf and all its parents. */
+        static final PageSize SMALL = new PageSize(2048, 16);
+    }
+
     private final BlockFile file;
     private final H2Options options;
     private final long cacheBytes;
+    private final PageSize pageSize;
     private final Fuse fuse;
     private BlockStore blocks;
     private MVStore store;
     private long writtenAtLastCheck;
     private volatile long liveBytes;
+    private volatile long oldestVersionInUse;
     private Runnable onRewrite = () -> {};
+    private final Map<String, MVMap<?, ?>> maps = new TreeMap<>();
+    private Defragmentation defragmentation;
+    private ChunkPacker packer;
+    private boolean trimDue;
 
-    private VersionedStore(BlockFile file, StoreContext setup, long cacheBytes) {
+    private VersionedStore(BlockFile file, StoreContext setup, long cacheBytes, PageSize pageSize) {
         this.file = file;
         this.options = setup.options();
         this.cacheBytes = cacheBytes;
+        this.pageSize = pageSize;
         this.fuse = setup.fuse();
     }
 
@@ -67,14 +116,18 @@ final class VersionedStore {
      *     fails
      */
     static <T> T open(
-            Path path, StoreContext setup, long cacheBytes, Function<VersionedStore, T> loader) {
+            Path path,
+            StoreContext setup,
+            long cacheBytes,
+            PageSize pageSize,
+            Function<VersionedStore, T> loader) {
         BlockFile file;
         try {
             file = BlockFile.open(path, setup.options().journalBytes(), setup.opener());
         } catch (IOException e) {
             throw classify(path, "opening", e, setup.fuse());
         }
-        VersionedStore opened = new VersionedStore(file, setup, cacheBytes);
+        VersionedStore opened = new VersionedStore(file, setup, cacheBytes, pageSize);
         boolean ready = false;
         try {
             opened.start();
@@ -93,7 +146,7 @@ final class VersionedStore {
     private void start() {
         Map<String, Object> config = new HashMap<>();
         config.put("cacheSize", (int) (cacheBytes >> 20));
-        config.put("pageSplitSize", PAGE_BYTES);
+        config.put("pageSplitSize", pageSize.bytes());
         blocks = new BlockStore(file, config, fuse);
         // Supply a write buffer, so that H2 does not allocate its default one of 1 MiB.
         blocks.releaseWriteBuffer(new WriteBuffer(WRITE_BUFFER_BYTES));
@@ -101,6 +154,7 @@ final class VersionedStore {
             store =
                     new MVStore.Builder()
                             .adoptFileStore(blocks)
+                            .keysPerPage(pageSize.keys())
                             .autoCommitDisabled()
                             .autoCommitBufferSize(0)
                             .open();
@@ -110,8 +164,13 @@ final class VersionedStore {
         }
         blocks.requireCleanStart();
         store.setVersionsToKeep(0);
+        oldestVersionInUse = store.getCurrentVersion();
+        store.setOldestVersionTracker(version -> oldestVersionInUse = version);
+        maps.clear();
+        defragmentation = null;
+        packer = null;
         writtenAtLastCheck = 0;
-        liveBytes = measureLive();
+        liveBytes = blocks.liveBytes();
     }
 
     /**
@@ -133,7 +192,11 @@ final class VersionedStore {
     }
 
     <K, V> MVMap<K, V> map(String name, DataType<K> keys, DataType<V> values) {
-        return store.openMap(name, new MVMap.Builder<K, V>().keyType(keys).valueType(values));
+        MVMap<K, V> map =
+                store.openMap(name, new MVMap.Builder<K, V>().keyType(keys).valueType(values));
+        maps.values().removeIf(MVMap::isClosed);
+        maps.put(name, map);
+        return map;
     }
 
     /** Returns the approximate number of bytes that {@link #save} would write. */
@@ -143,7 +206,7 @@ final class VersionedStore {
 
     /** Returns whether the caller should save before making more changes. */
     boolean shouldSave() {
-        return unsavedBytes() > options.journalBytes() / 2 || file.pendingBytes() > 0;
+        return unsavedBytes() > options.journalBytes() / 2 || file.pendingBytes() > 0 || trimDue;
     }
 
     /**
@@ -156,15 +219,129 @@ final class VersionedStore {
     void save() {
         try {
             if (store.hasUnsavedChanges()) {
-                store.commit();
+                blocks.commit();
                 blocks.markClean();
             }
+            boolean trimmed = trimDue && releaseCheapSpace();
+            trimDue = false;
             file.force();
-            collectGarbage();
+            if (trimmed) {
+                tryToTruncate();
+            } else {
+                collectGarbage();
+            }
         } catch (IOException e) {
             throw classify(file.path(), "write", e, fuse);
         } catch (RuntimeException e) {
             throw translateWriteFailure("saving", e);
+        }
+    }
+
+    /**
+     * Writes to the disk and syncs it, without saving a version.
+     *
+     * @throws StorageException if the disk is full or I/O fails
+     */
+    void probe() {
+        try {
+            file.appendBatch();
+        } catch (IOException e) {
+            throw classify(file.path(), "write", e, fuse);
+        }
+    }
+
+    /**
+     * Makes the next save also write the live pages of the small, mostly dead chunks. Single
+     * changes leave many such chunks, and every save rewrites a part of the list of chunks.
+     */
+    void mergeSmallChunks() {
+        Queue<SFChunk> small = new ArrayDeque<>();
+        for (SFChunk chunk : blocks.chunksByPosition().values()) {
+            if (chunk.len <= SMALL_CHUNK_BLOCKS && BlockStore.isSparse(chunk, 50)) {
+                small.add(chunk);
+            }
+        }
+        blocks.evacuate(small, MERGE_BYTES_MAX);
+        onRewrite.run();
+    }
+
+    /**
+     * Makes the next save release the space of a bulk deletion. The deletion and the release become
+     * durable together, so a crash cannot leave the space behind.
+     */
+    void trimWithNextSave() {
+        trimDue = true;
+    }
+
+    /**
+     * Saves a bulk deletion, and releases space until the file is at most {@code factor} times its
+     * live data, or no more is cheap to release. Writes about as many bytes as it releases, at
+     * most. If the disk is full, the next save completes the current step.
+     *
+     * @throws StorageException if I/O fails or the file is corrupt
+     */
+    void trim(int factor) {
+        try {
+            long before;
+            do {
+                before = file.length();
+                trimWithNextSave();
+                save();
+            } while (file.length() < before && file.length() > liveBytes * factor);
+        } catch (StorageException.Full e) {
+            // The caller's result does not depend on this save.
+        }
+    }
+
+    /** Does one step of trimming, unless there is too little garbage, and returns whether. */
+    private boolean releaseCheapSpace() {
+        liveBytes = blocks.liveBytes();
+        if (file.length() - liveBytes <= TRIM_BYTES_MIN) {
+            return false;
+        }
+        blocks.dropDeadChunks();
+        blocks.ageChunks();
+        Queue<SFChunk> sparse = new ArrayDeque<>();
+        for (SFChunk chunk : blocks.chunksByPosition().descendingMap().values()) {
+            if (BlockStore.isSparse(chunk, TRIM_PERCENT)) {
+                sparse.add(chunk);
+            }
+        }
+        long bytes = stepBytes(Long.MAX_VALUE);
+        blocks.evacuate(sparse, bytes);
+        onRewrite.run();
+        blocks.commit();
+        blocks.dropDeadChunks();
+        ChunkPacker.moveTail(blocks, bytes);
+        blocks.commit();
+        finishCollection();
+        return true;
+    }
+
+    /** Returns the size of a step that fits in the journal with its metadata. */
+    private long stepBytes(long wanted) {
+        return Math.max(STEP_BYTES_MIN, Math.min(wanted, options.journalBytes() / 2));
+    }
+
+    private void finishCollection() {
+        blocks.markClean();
+        liveBytes = blocks.liveBytes();
+        writtenAtLastCheck = blocks.bytesWritten();
+    }
+
+    /** Returns the blocks after the last chunk to the file system, which takes a checkpoint. */
+    private void tryToTruncate() throws IOException {
+        try {
+            file.checkpoint();
+        } catch (IOException e) {
+            ignoreFullDisk(e);
+        }
+    }
+
+    /** Rethrows an error unless the disk is full. A later save repeats the write that failed. */
+    private void ignoreFullDisk(IOException e) throws IOException {
+        if (!DurableFiles.isOutOfSpace(file.path(), 0, e)) {
+            throw e;
         }
     }
 
@@ -177,60 +354,66 @@ final class VersionedStore {
         if (since < options.compactBytes() / SLICES) {
             return;
         }
-        liveBytes = measureLive();
-        if (file.length() > liveBytes * GARBAGE_FACTOR + options.compactBytes()) {
-            rewrite((int) Math.min(since * SLICE_FACTOR, options.journalBytes()));
-            liveBytes = measureLive();
-        }
+        liveBytes = blocks.liveBytes();
         writtenAtLastCheck = blocks.bytesWritten();
+        if (file.length() <= FIXED_BYTES + liveBytes * GARBAGE_FACTOR + options.compactBytes()) {
+            packer = null;
+            return;
+        }
+        int bytes = (int) Math.min(since * SLICE_FACTOR, options.journalBytes());
+        store.compact(FILL_RATE, bytes);
+        onRewrite.run();
+        blocks.commit();
+        blocks.dropDeadChunks();
+        if (blocks.getFillRate() <= FILL_RATE) {
+            if (packer == null) {
+                packer = new ChunkPacker(blocks);
+            }
+            if (!packer.step(bytes)) {
+                packer = null;
+            }
+        }
+        blocks.commit();
+        finishCollection();
+        try {
+            file.force();
+        } catch (IOException e) {
+            ignoreFullDisk(e);
+        }
     }
 
     /**
-     * Rewrites about {@code bytes} bytes of saved data, regardless of the amount of garbage.
+     * Saves, and then does one step of a {@link Defragmentation}, which writes about {@code bytes}
+     * bytes. Starts one if none is in progress.
      *
-     * @return whether the call made progress, so that another call may reclaim more
+     * @return whether the defragmentation needs more steps
      * @throws StorageException if the disk is full, I/O fails or the file is corrupt
      */
     boolean reclaim(long bytes) {
+        // A defragmentation that fails is not resumed: its finished phases may be long past.
+        Defragmentation running = defragmentation;
+        defragmentation = null;
+        save();
         try {
-            long length = file.length();
-            long live = measureLive();
-            boolean more = rewrite((int) Math.min(bytes, options.journalBytes()));
-            liveBytes = measureLive();
-            writtenAtLastCheck = blocks.bytesWritten();
-            return more && (file.length() < length || liveBytes > live);
+            if (running == null) {
+                maps.values().removeIf(MVMap::isClosed);
+                boolean oldReader = oldestVersionInUse < store.getCurrentVersion();
+                running = new Defragmentation(blocks, maps.values(), oldReader, onRewrite);
+            }
+            boolean more = running.step(stepBytes(bytes));
+            finishCollection();
+            file.force();
+            if (more) {
+                defragmentation = running;
+            } else {
+                file.checkpoint();
+            }
+            return more;
         } catch (IOException e) {
             throw classify(file.path(), "write", e, fuse);
         } catch (RuntimeException e) {
             throw translateWriteFailure("collecting garbage", e);
         }
-    }
-
-    /** Compacts about {@code bytes} bytes and returns whether any chunk needed rewriting. */
-    private boolean rewrite(int bytes) throws IOException {
-        boolean found = store.compact(FILL_RATE, bytes);
-        onRewrite.run();
-        if (found) {
-            store.commit();
-        }
-        blocks.compactMoveChunks(FILL_RATE, bytes, store);
-        if (store.hasUnsavedChanges()) {
-            store.commit();
-        }
-        blocks.markClean();
-        try {
-            file.force();
-        } catch (IOException e) {
-            if (!DurableFiles.isOutOfSpace(file.path(), 0, e)) {
-                throw e;
-            }
-            // The disk is full, but the caller's data is durable. The next save retries this write.
-        }
-        return found;
-    }
-
-    private long measureLive() {
-        return file.length() / 100 * blocks.getFillRate() / 100 * blocks.getChunksFillRate();
     }
 
     /** Rolls back to the last durable version. The caller must reopen all maps. */

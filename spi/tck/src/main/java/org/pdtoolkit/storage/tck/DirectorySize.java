@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
 
 /** Computes the total size of the files under a directory, or 0 if the directory does not exist. */
 final class DirectorySize {
@@ -19,6 +20,10 @@ final class DirectorySize {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    static long of(SimulatedDisk disk) {
+        return disk.files().values().stream().mapToLong(Integer::longValue).sum();
     }
 
     private static long size(Path file) {

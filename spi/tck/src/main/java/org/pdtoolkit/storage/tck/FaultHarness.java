@@ -25,11 +25,16 @@ final class FaultHarness {
 
     /** Creates an instance, or skips the test if the backend cannot run on a simulated disk. */
     FaultHarness(KitSubject subject) {
+        assumeApplicable(subject);
+        this.subject = subject;
+    }
+
+    /** Skips the test if the backend cannot run on a simulated disk. */
+    static void assumeApplicable(KitSubject subject) {
         assumeTrue(
                 subject.provider().capabilities().contains(Capability.DURABLE),
                 "the backend lacks the capability " + Capability.DURABLE);
         assumeTrue(subject.runsOnSimulatedDisk(), KitCounts.NOT_SIMULATED);
-        this.subject = subject;
     }
 
     Storage open(SimulatedDisk disk) {

@@ -52,6 +52,10 @@ final class KitCounts {
                     "I/O errors, a full disk and a read-only disk",
                     DamageRules.class,
                     "detection of corrupt and truncated files",
+                    SpaceRules.class,
+                    "the disk space of snapshot installs that a kill interrupts",
+                    ClockRules.class,
+                    "steps of the wall clock",
                     RegionCrashRules.class,
                     "region metadata under power loss, corruption and disk errors");
 

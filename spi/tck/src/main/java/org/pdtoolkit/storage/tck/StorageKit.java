@@ -20,6 +20,8 @@ public abstract class StorageKit
                 OrderedRules,
                 ViewRules,
                 SnapshotRules,
+                SpaceRules,
+                ClockRules,
                 RegionCrashRules,
                 CrashRules,
                 KillRules,

@@ -39,7 +39,10 @@ class PlantedFlawsTest {
     @TempDir Path temporary;
 
     private static StorageKit kit(Flaw flaw, Path home) {
-        StorageProvider provider = new PlainStorageProvider(flaw);
+        StorageProvider provider =
+                flaw == Flaw.OLD_STATES_EXPIRE_BY_THE_CLOCK
+                        ? new PlainStorageProvider.ClockDependent()
+                        : new PlainStorageProvider(flaw);
         StorageKit kit =
                 new StorageKit() {
                     @Override

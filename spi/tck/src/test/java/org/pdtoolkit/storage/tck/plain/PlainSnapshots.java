@@ -120,6 +120,9 @@ final class PlainSnapshots implements SnapshotStore {
             synchronized (PlainSnapshots.this) {
                 if (writing == this) {
                     writing = null;
+                    if (flaw == Flaw.ABANDONED_SNAPSHOT_STAYS) {
+                        files.write(index + ".abandoned", content.toByteArray());
+                    }
                 }
             }
         }

@@ -1,8 +1,10 @@
 package org.pdtoolkit.storage.tck.plain;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -181,6 +183,16 @@ final class PlainState implements OrderedStore {
 
     private void write(Image image) {
         byte[] content = image.encode();
+        if (flaw == Flaw.STATE_FILE_NEVER_SHRINKS) {
+            content = Arrays.copyOf(content, Math.max(content.length, bytes));
+        } else if (flaw == Flaw.OLD_STATES_EXPIRE_BY_THE_CLOCK) {
+            String time = "%020d".formatted(System.currentTimeMillis());
+            List<String> copies = files.list(".old");
+            if (copies.stream().allMatch(name -> name.compareTo(time + "~") < 0)) {
+                files.delete(copies);
+            }
+            files.write(time + "-" + image.applied().index() + ".old", content);
+        }
         files.write(FILE, content);
         bytes = content.length;
     }

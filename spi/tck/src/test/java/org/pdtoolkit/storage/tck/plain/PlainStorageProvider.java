@@ -13,7 +13,7 @@ import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.StorageProvider;
 
 /** The example backend {@code plain}. Thread-safe. */
-public final class PlainStorageProvider implements StorageProvider {
+public class PlainStorageProvider implements StorageProvider {
     /**
      * The data directories that are currently open. Needed only when an injected bug skips the file
      * lock.
@@ -32,6 +32,13 @@ public final class PlainStorageProvider implements StorageProvider {
 
     public PlainStorageProvider(Flaw flaw) {
         this.flaw = flaw;
+    }
+
+    /** Has its bug also when the kit creates another instance of the class. */
+    public static final class ClockDependent extends PlainStorageProvider {
+        public ClockDependent() {
+            super(Flaw.OLD_STATES_EXPIRE_BY_THE_CLOCK);
+        }
     }
 
     Flaw flaw() {
