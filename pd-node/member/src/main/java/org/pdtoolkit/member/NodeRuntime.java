@@ -43,6 +43,7 @@ import org.pdtoolkit.member.loop.Environment;
 import org.pdtoolkit.member.loop.FastFailover;
 import org.pdtoolkit.member.loop.HistoryTracker;
 import org.pdtoolkit.member.loop.KvService;
+import org.pdtoolkit.member.loop.LogCompactor;
 import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.loop.NodeMaintenance;
 import org.pdtoolkit.member.loop.RoundTrips;
@@ -168,7 +169,8 @@ public final class NodeRuntime implements AutoCloseable {
                         snapshots,
                         corruption,
                         history,
-                        this::compactLog);
+                        new LogCompactor(
+                                context, ordered, log, this::offerToConsensus, this::quota));
         inherited =
                 new InheritedPromise(
                         context, options.dataDir(), self.memberId(), state, membership);
@@ -625,8 +627,12 @@ public final class NodeRuntime implements AutoCloseable {
         return new DiskFullBackoff(context::now, () -> options.dataDir().toFile().getUsableSpace());
     }
 
-    private void compactLog(long index) {
-        consensus.compact(index);
+    private boolean offerToConsensus(Runnable task) {
+        return consensus.offer(task);
+    }
+
+    private long quota() {
+        return quota.quotaBytes();
     }
 
     /** Transfers leadership if possible, then stops all threads and closes the storage. */

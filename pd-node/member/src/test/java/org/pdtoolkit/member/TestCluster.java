@@ -65,6 +65,9 @@ final class TestCluster implements AutoCloseable {
 
     private ReconfigurationRules reconfiguration = new ReconfigurationRules(false, 1);
 
+    private long catchUpEntries = 5;
+    private StoreBounds bounds = StoreBounds.NONE;
+
     final BlockingQueue<Throwable> fatal = new LinkedBlockingQueue<>();
 
     TestCluster(Path directory, int size, long snapshotCount) {
@@ -77,12 +80,12 @@ final class TestCluster implements AutoCloseable {
                         true,
                         true,
                         snapshotCount,
-                        5,
+                        catchUpEntries,
                         REQUEST_BYTES_MAX,
                         KvLimits.DEFAULT.txnOpsMax(),
                         CompactionPolicy.OFF,
                         CORRUPT_CHECK_MILLIS,
-                        StoreBounds.NONE);
+                        bounds);
         for (int i = 1; i <= size; i++) {
             reserve("m" + i);
         }
@@ -141,6 +144,12 @@ final class TestCluster implements AutoCloseable {
         electionTicks.put(name, ticks);
     }
 
+    /** Sets the limits of the log and the store, effective from each member's next start. */
+    void limits(long catchUp, StoreBounds store) {
+        catchUpEntries = catchUp;
+        bounds = store;
+    }
+
     private RuntimeOptions numbers(String name) {
         return new RuntimeOptions(
                 numbers.tickMillis(),
@@ -149,12 +158,12 @@ final class TestCluster implements AutoCloseable {
                 numbers.preVote(),
                 numbers.earlyCampaign(),
                 numbers.snapshotCount(),
-                numbers.catchUpEntries(),
+                catchUpEntries,
                 numbers.requestBytesMax(),
                 numbers.txnOpsMax(),
                 numbers.compaction(),
                 numbers.corruptCheckMillis(),
-                numbers.store());
+                bounds);
     }
 
     RuntimeOptions numbers() {

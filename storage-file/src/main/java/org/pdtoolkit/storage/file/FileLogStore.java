@@ -30,6 +30,9 @@ import org.pdtoolkit.storage.support.Fuse;
  * <p>Not thread-safe: all calls must come from the same thread.
  */
 final class FileLogStore implements LogStore {
+    /** A compaction ends a segment of this size, so that the next one can delete it. */
+    private static final long EARLY_ROLL_BYTES = 4 << 20;
+
     private final LogSegments segments;
     private final Fuse fuse;
     private final EntryIndex index;
@@ -38,6 +41,7 @@ final class FileLogStore implements LogStore {
     private Bytes metadata;
     private long baseIndex;
     private long baseTerm;
+    private boolean rollDue;
 
     private FileLogStore(LogSegments segments, LogReplay replay, Fuse fuse) {
         this.segments = segments;
@@ -127,7 +131,7 @@ final class FileLogStore implements LogStore {
         requireInitialised();
         Contract.requireConsecutive(entries, firstIndex(), lastIndex());
         long bytes = LogBody.appendBytes(entries);
-        if (segments.shouldRoll(bytes)) {
+        if (rollDue || segments.shouldRoll(bytes)) {
             rollSegment(
                     new LogBody.State(false, hard, baseIndex, baseTerm, index.last(), metadata));
         }
@@ -169,6 +173,7 @@ final class FileLogStore implements LogStore {
         baseIndex = until;
         baseTerm = term;
         index.dropThrough(until);
+        rollDue = segments.active().tail() >= EARLY_ROLL_BYTES;
         deleteUnusedSegments();
     }
 
@@ -208,6 +213,7 @@ final class FileLogStore implements LogStore {
     private void rollSegment(LogBody.State state) {
         try {
             segments.roll(state);
+            rollDue = false;
         } catch (FileSystemOps.NoSpaceException e) {
             throw Fuse.full(segments.directory(), e);
         } catch (IOException e) {

@@ -176,6 +176,11 @@ public final class RaftLog implements RaftStorage {
         }
     }
 
+    /** Does one step of {@link LogStore#reclaim}, and returns whether more work remains. */
+    public boolean reclaim(long bytes) {
+        return store.reclaim(bytes);
+    }
+
     /**
      * Records the index, term and configuration that the key-value store has applied. Called on the
      * apply thread.

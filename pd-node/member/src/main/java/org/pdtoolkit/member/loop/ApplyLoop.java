@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -88,7 +87,7 @@ public final class ApplyLoop implements Worker {
     private final SnapshotTransfer snapshots;
     private final CorruptionCheck corruption;
     private final HistoryTracker history;
-    private final LongConsumer compactLog;
+    private final LogCompactor compactor;
     private final ArrayBlockingQueue<Runnable> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
     private final Map<Long, CompletableFuture<Outcome>> pending = new ConcurrentHashMap<>();
     private final LongAdder failed = new LongAdder();
@@ -106,7 +105,6 @@ public final class ApplyLoop implements Worker {
 
     private volatile AuthListener authListener = AuthListener.NONE;
     private AppliedState applied;
-    private long cutAtIndex;
 
     /**
      * The Raft term in which this member became leader and started the lease timers, or 0 while
@@ -120,9 +118,6 @@ public final class ApplyLoop implements Worker {
      */
     private CompletableFuture<Void> compaction = CompletableFuture.completedFuture(null);
 
-    /**
-     * @param compactLog called with the index up to which the log may be compacted
-     */
     public ApplyLoop(
             NodeContext context,
             OrderedStore store,
@@ -133,7 +128,7 @@ public final class ApplyLoop implements Worker {
             SnapshotTransfer snapshots,
             CorruptionCheck corruption,
             HistoryTracker history,
-            LongConsumer compactLog) {
+            LogCompactor compactor) {
         this.context = context;
         this.store = store;
         this.machine = machine;
@@ -144,9 +139,8 @@ public final class ApplyLoop implements Worker {
         this.snapshots = snapshots;
         this.corruption = corruption;
         this.history = history;
-        this.compactLog = compactLog;
+        this.compactor = compactor;
         this.applied = store.applied();
-        this.cutAtIndex = applied.index();
         state.applied(applied.index(), 0);
     }
 
@@ -311,6 +305,7 @@ public final class ApplyLoop implements Worker {
             if (item.entry().index() > applied.index()) {
                 long begin = context.now();
                 apply(item);
+                compactor.onApplied(item.entry());
                 steps.incrementAndGet();
                 long taken = context.now() - begin;
                 if (taken > SLOW_NANOS) {
@@ -324,9 +319,8 @@ public final class ApplyLoop implements Worker {
         history.onApplied();
         releaseBarriers();
         refreshLeases();
-        if (applied.index() - cutAtIndex >= options.snapshotCount()) {
-            syncAndCompactLog();
-        }
+        compactor.compactIfDue(applied.index());
+        snapshots.deleteObsolete(applied.index());
     }
 
     private void apply(Item item) {
@@ -405,7 +399,7 @@ public final class ApplyLoop implements Worker {
             // A new member must get a snapshot. In replaying the log it would take on the
             // predecessor's history, and be refused.
             setApplied(at);
-            compactLog.accept(at.index());
+            compactor.compact(at.index());
         }
     }
 
@@ -548,8 +542,8 @@ public final class ApplyLoop implements Worker {
     }
 
     /**
-     * Defragments the store in small steps, interleaved with other queued tasks. Fails with
-     * TOO_MANY_REQUESTS, STOPPED, or the storage's disk-full error. Thread-safe.
+     * Defragments the store and then the log in small steps, interleaved with other queued tasks.
+     * Fails with TOO_MANY_REQUESTS, STOPPED, or the storage's disk-full error. Thread-safe.
      */
     CompletableFuture<Void> reclaim() {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -565,7 +559,7 @@ public final class ApplyLoop implements Worker {
                                 if (store.reclaim(RECLAIM_SLICE_BYTES)) {
                                     reclaimSlice(done);
                                 } else {
-                                    done.complete(null);
+                                    compactor.defragment(done);
                                 }
                             } catch (StorageException.Full e) {
                                 done.completeExceptionally(e);
@@ -574,17 +568,6 @@ public final class ApplyLoop implements Worker {
         if (!queued || !running) {
             KvError reason = running ? KvError.TOO_MANY_REQUESTS : KvError.STOPPED;
             done.completeExceptionally(new KvException(reason));
-        }
-    }
-
-    private void syncAndCompactLog() {
-        long started = context.now();
-        store.sync();
-        context.timings().snapshots().record(context.now() - started);
-        cutAtIndex = applied.index();
-        long keepFrom = store.durableIndex() - options.catchUpEntries();
-        if (keepFrom > 0) {
-            compactLog.accept(keepFrom);
         }
     }
 
@@ -597,7 +580,7 @@ public final class ApplyLoop implements Worker {
             membership.load(view);
         }
         history.refresh();
-        cutAtIndex = at.index();
+        compactor.onInstalled(at.index());
         authListener.onReplaced();
         setApplied(at);
         releaseBarriers();

@@ -256,8 +256,9 @@ public final class ConsensusLoop implements Worker {
         mailbox.offer(WAKE);
     }
 
-    public void compact(long index) {
-        mailbox.offer(() -> log.compact(index));
+    /** Queues a task for the consensus thread. Returns false if the queue is full. */
+    public boolean offer(Runnable task) {
+        return mailbox.offer(task);
     }
 
     public void stop() {

@@ -81,7 +81,7 @@ public final class NodeMaintenance implements Maintenance {
 
     @Override
     public CompletableFuture<Void> defragment() {
-        return apply.reclaim();
+        return reclaimCompacted().thenAccept(freed -> {});
     }
 
     /**

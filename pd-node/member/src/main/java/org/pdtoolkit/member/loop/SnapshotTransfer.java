@@ -9,10 +9,12 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.member.disk.ConfStateCodec;
@@ -40,6 +42,7 @@ import org.pdtoolkit.storage.StorageException;
  * </pre>
  */
 public final class SnapshotTransfer {
+    private static final Logger LOG = LogManager.getLogger(SnapshotTransfer.class);
     private static final int PIECE_BYTES = 256 << 10;
     private static final int VALUE_BYTES_MAX = 160 << 20;
     private static final List<Space> SPACES = List.of(Space.HISTORY, Space.META);
@@ -47,7 +50,16 @@ public final class SnapshotTransfer {
     private final OrderedStore store;
     private final SnapshotStore files;
     private final DiskFullBackoff backoff;
-    private final Map<Long, SnapshotStore.SnapshotId> received = new ConcurrentHashMap<>();
+
+    /** The snapshots that may yet be installed, by index. Publishing and deleting lock this map. */
+    private final ConcurrentNavigableMap<Long, SnapshotStore.SnapshotId> received =
+            new ConcurrentSkipListMap<>();
+
+    /**
+     * Whether the files may hold snapshots of an earlier process. No snapshot is received until
+     * they are deleted, because they could displace it as the newest.
+     */
+    private volatile boolean leftovers = true;
 
     public SnapshotTransfer(OrderedStore store, SnapshotStore files, DiskFullBackoff backoff) {
         this.store = store;
@@ -65,7 +77,10 @@ public final class SnapshotTransfer {
      * @throws IllegalStateException if the last snapshot filled the disk, and no retry is due
      */
     public PeerHandler.SnapshotSink sink(Message message, Consumer<Message> complete) {
-        if (!backoff.isDue()) {
+        if (leftovers) {
+            deleteObsolete(0);
+        }
+        if (leftovers || !backoff.isDue()) {
             throw new IllegalStateException(
                     "the last snapshot did not fit on the disk; free some space");
         }
@@ -74,7 +89,7 @@ public final class SnapshotTransfer {
 
     /** Installs the received snapshot at {@code at.index()}. Called on the apply thread. */
     void installInto(KvMachine target, AppliedState at) {
-        SnapshotStore.SnapshotId id = received.remove(at.index());
+        SnapshotStore.SnapshotId id = received.get(at.index());
         if (id == null) {
             throw new IllegalStateException(
                     "cannot install the snapshot: no snapshot data was received for index "
@@ -86,7 +101,27 @@ public final class SnapshotTransfer {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        files.retain(1);
+        deleteObsolete(at.index());
+    }
+
+    /**
+     * Deletes the snapshots that will never be installed: those up to the applied index, and those
+     * that an earlier process received. A member sends snapshots from its store, and a restart
+     * needs none. Costs nothing if there are none. Thread-safe.
+     */
+    void deleteObsolete(long appliedIndex) {
+        if (!leftovers && received.floorKey(appliedIndex) == null) {
+            return;
+        }
+        synchronized (received) {
+            received.headMap(appliedIndex, true).clear();
+            try {
+                files.retain(received.size());
+                leftovers = false;
+            } catch (StorageException.Full e) {
+                LOG.debug("cannot delete old snapshots: {}", e.getMessage());
+            }
+        }
     }
 
     private static final class Source implements PeerHandler.SnapshotSource {
@@ -180,15 +215,16 @@ public final class SnapshotTransfer {
 
         @Override
         public void complete() {
-            SnapshotStore.SnapshotId id;
             try {
-                id = writer.publish();
+                synchronized (received) {
+                    SnapshotStore.SnapshotId id = writer.publish();
+                    received.put(id.index(), id);
+                }
             } catch (StorageException.Full e) {
                 diskFull = true;
                 throw e;
             }
             backoff.reset();
-            received.put(id.index(), id);
             complete.accept(message);
         }
 

@@ -7,8 +7,8 @@ package org.pdtoolkit.member.start;
  * @param heartbeatTicks ticks between heartbeats
  * @param electionTicks election timeout in ticks, randomized in [electionTicks, 2 × electionTicks)
  * @param earlyCampaign whether a restarted voter campaigns before its first election timeout
- * @param snapshotCount applied entries between log compactions
- * @param catchUpEntries entries kept for slow followers when the log is compacted
+ * @param snapshotCount most applied entries between log compactions
+ * @param catchUpEntries most entries kept for slow followers when the log is compacted
  * @param requestBytesMax maximum size of a proposal
  * @param txnOpsMax maximum length of each list in the transaction of an etcd client
  * @param compaction the auto compaction policy

@@ -1,0 +1,162 @@
+package org.pdtoolkit.member.loop;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.pdtoolkit.kv.KvError;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.member.disk.RaftLog;
+import org.pdtoolkit.raft.Entry;
+import org.pdtoolkit.storage.OrderedStore;
+import org.pdtoolkit.storage.StorageException;
+
+/**
+ * Decides when the Raft log is compacted, and how far.
+ *
+ * <p>The log is compacted after {@code snapshot-count} entries, or when its applied entries exceed
+ * {@link #bytesMax}. A compaction keeps {@code snapshot-catchup-entries} for slow followers, but at
+ * most half of that size.
+ *
+ * <p>Create it before the consensus thread starts, and then call it only on the apply thread.
+ */
+public final class LogCompactor {
+    /** The limit beside a small store. */
+    private static final long USUAL_BYTES = 32 << 20;
+
+    /** The limit under the smallest quota. It leaves room for a request of the default maximum. */
+    private static final long BYTES_MIN = 4 << 20;
+
+    /** A defragmentation keeps at least this much for slow followers. */
+    private static final long DEFRAGMENTED_BYTES_MIN = 256 << 10;
+
+    /** Bytes to read or to defragment in one step. */
+    private static final int STEP_BYTES = 1 << 20;
+
+    private final NodeContext context;
+    private final OrderedStore store;
+    private final RaftLog log;
+    private final Predicate<Runnable> consensus;
+    private final LongSupplier quotaBytes;
+    private final LogSizes sizes = new LogSizes();
+
+    /** The applied index at the last compaction. */
+    private long cutAtIndex;
+
+    /**
+     * Reads the applied entries of the log, to learn their size.
+     *
+     * @param consensus queues a task for the consensus thread, or returns false if it is busy
+     */
+    public LogCompactor(
+            NodeContext context,
+            OrderedStore store,
+            RaftLog log,
+            Predicate<Runnable> consensus,
+            LongSupplier quotaBytes) {
+        this.context = context;
+        this.store = store;
+        this.log = log;
+        this.consensus = consensus;
+        this.quotaBytes = quotaBytes;
+        cutAtIndex = store.applied().index();
+        long last = Math.min(cutAtIndex, log.lastIndex());
+        for (long next = log.firstIndex(); next <= last; ) {
+            for (Entry entry : log.entries(next, last + 1, STEP_BYTES)) {
+                onApplied(entry);
+                next++;
+            }
+        }
+    }
+
+    /**
+     * Returns the limit of the log's size. It grows with the store, because a follower needs the
+     * entries that are written while it receives a snapshot. It stays within half of the quota.
+     */
+    static long bytesMax(long quotaBytes, long liveBytes) {
+        return Math.max(BYTES_MIN, Math.min(quotaBytes / 2, Math.max(USUAL_BYTES, liveBytes / 2)));
+    }
+
+    private long bytesMax() {
+        return bytesMax(quotaBytes.getAsLong(), store.usage().liveBytes());
+    }
+
+    void onApplied(Entry entry) {
+        sizes.add(entry.index(), entry.data().length);
+    }
+
+    /** Called when a snapshot at this index has replaced the log. */
+    void onInstalled(long index) {
+        cutAtIndex = index;
+        sizes.removeThrough(Long.MAX_VALUE);
+    }
+
+    /** Syncs the store and compacts the log, if the log has too many entries or bytes. */
+    void compactIfDue(long appliedIndex) {
+        if (appliedIndex - cutAtIndex < context.options().snapshotCount()
+                && (sizes.bytes() <= BYTES_MIN || sizes.bytes() <= bytesMax())) {
+            return;
+        }
+        long started = context.now();
+        store.sync();
+        context.timings().snapshots().record(context.now() - started);
+        cutAtIndex = appliedIndex;
+        long durable = store.durableIndex();
+        long index =
+                Math.max(
+                        durable - context.options().catchUpEntries(),
+                        Math.min(durable, sizes.indexLeaving(bytesMax() / 2)));
+        if (index > 0) {
+            compact(index);
+        }
+    }
+
+    /**
+     * Compacts the log up to an index that is durable in the store. If the consensus thread is
+     * busy, the next compaction covers these entries.
+     */
+    void compact(long index) {
+        if (consensus.test(() -> log.compact(index))) {
+            sizes.removeThrough(index);
+        }
+    }
+
+    /**
+     * Compacts the log to half of the store's live data, and releases its space in steps on the
+     * consensus thread. For a follower that is further behind, a snapshot is about as cheap.
+     *
+     * @param done completes at the end, or fails with TOO_MANY_REQUESTS or a disk-full error
+     * @throws StorageException.Full if the disk is full
+     */
+    void defragment(CompletableFuture<Void> done) {
+        long kept = Math.max(DEFRAGMENTED_BYTES_MIN, store.usage().liveBytes() / 2);
+        long wanted = sizes.indexLeaving(kept);
+        if (wanted > 0) {
+            store.sync();
+        }
+        long index = Math.min(wanted, store.durableIndex());
+        if (reclaimStep(index, done)) {
+            sizes.removeThrough(index);
+        }
+    }
+
+    private boolean reclaimStep(long index, CompletableFuture<Void> done) {
+        Runnable step =
+                () -> {
+                    try {
+                        log.compact(index);
+                        if (log.reclaim(STEP_BYTES)) {
+                            reclaimStep(0, done);
+                        } else {
+                            done.complete(null);
+                        }
+                    } catch (StorageException.Full e) {
+                        done.completeExceptionally(e);
+                    }
+                };
+        boolean queued = consensus.test(step);
+        if (!queued) {
+            done.completeExceptionally(new KvException(KvError.TOO_MANY_REQUESTS));
+        }
+        return queued;
+    }
+}
