@@ -11,6 +11,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Elections;
@@ -31,18 +32,27 @@ class ReleaseScriptsTest {
             test $code = 7
             """;
 
-    private static List<String> releases() throws IOException {
+    /**
+     * Returns the names of the scripts. A release's script is frozen when the release begins, so
+     * the commands that it gains later are in a second one, whose name ends in "-final".
+     */
+    private static List<String> scripts() throws IOException {
         return Files.readAllLines(GuideHost.ROOT.resolve("pd-node/docs/CHANGELOG.md")).stream()
                 .filter(line -> line.startsWith("## "))
                 .map(line -> line.substring(3))
                 .sorted()
+                .flatMap(
+                        release ->
+                                Files.exists(SCRIPTS.resolve(release + "-final.bash"))
+                                        ? Stream.of(release, release + "-final")
+                                        : Stream.of(release))
                 .toList();
     }
 
     @Test
     void everyReleaseHasAnUneditedScript() throws IOException, NoSuchAlgorithmException {
         List<String> sums = new ArrayList<>();
-        for (String release : releases()) {
+        for (String release : scripts()) {
             byte[] script = Files.readAllBytes(SCRIPTS.resolve(release + ".bash"));
             sums.add(
                     HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(script))
@@ -59,7 +69,7 @@ class ReleaseScriptsTest {
             host.startCluster(
                     "election-interval = \"" + Elections.SLOW_SECONDS + "s\"", "lease = 20");
             host.startStores("--stores=3", "--regions=4");
-            for (String release : releases()) {
+            for (String release : scripts()) {
                 host.await("pdctl store ok-to-stop 3");
                 host.run("bash '" + SCRIPTS.resolve(release + ".bash") + "'");
             }

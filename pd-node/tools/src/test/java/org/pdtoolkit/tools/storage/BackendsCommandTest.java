@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.member.disk.BackendCatalog;
 import org.pdtoolkit.storage.RegionStore;
@@ -33,7 +34,8 @@ import picocli.CommandLine;
 /**
  * Tests the loading of plugins, with variants of {@code plain-0.3.0.jar}. That jar has the test
  * package {@code org.pdtoolkit.storage.tck.plain} of release 0.3.0, compiled against the storage
- * API of that release, and a services file. Do not recompile it: it checks binary compatibility.
+ * API of that release, and a services file. {@code plain-0.7.0.jar} is the same for 0.7.0. Do not
+ * recompile them: they check binary compatibility.
  */
 class BackendsCommandTest {
     private static final String PACKAGE = "org/pdtoolkit/storage/tck/plain/";
@@ -45,10 +47,16 @@ class BackendsCommandTest {
     private final Map<String, String> files = new TreeMap<>();
 
     @BeforeEach
-    void readJar() throws IOException {
+    void readOldestJar() throws IOException {
+        readJar("0.3.0");
+    }
+
+    private void readJar(String release) throws IOException {
+        files.clear();
         try (ZipInputStream zip =
                 new ZipInputStream(
-                        BackendsCommandTest.class.getResourceAsStream("plain-0.3.0.jar"))) {
+                        BackendsCommandTest.class.getResourceAsStream(
+                                "plain-" + release + ".jar"))) {
             for (ZipEntry file = zip.getNextEntry(); file != null; file = zip.getNextEntry()) {
                 files.put(file.getName(), new String(zip.readAllBytes(), ISO_8859_1));
             }
@@ -89,8 +97,11 @@ class BackendsCommandTest {
         }
     }
 
-    @Test
-    void aBackendOfThePreviousReleaseLoadsAndWorks(@TempDir Path data) throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.3.0", "0.7.0"})
+    void aBackendOfAnEarlierReleaseLoadsAndWorks(String release, @TempDir Path data)
+            throws IOException {
+        readJar(release);
         Path jar = write("old.jar", files);
         assertContains(list(0), "file loaded", "h2 loaded", "plain loaded old.jar");
 
