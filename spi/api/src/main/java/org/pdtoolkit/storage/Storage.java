@@ -1,5 +1,8 @@
 package org.pdtoolkit.storage;
 
+import java.nio.file.Path;
+import java.util.List;
+
 /**
  * The open storage of one node.
  *
@@ -18,6 +21,9 @@ package org.pdtoolkit.storage;
  *
  * <p>STO-05: on a read-only file system, opening throws {@code Failed} with the name of the
  * directory and changes nothing.
+ *
+ * <p>STO-06: if a backend overrides {@link #verifyFilesInPlace}, that method reports every file of
+ * the log and the state that was deleted, replaced or truncated while the storage is open.
  *
  * <p>STO-07: space comes back. Once {@link OrderedStore#reclaim} and {@link LogStore#reclaim} have
  * returned {@code false} with no view open, the files hold at most twice the live data, plus an
@@ -53,6 +59,39 @@ public interface Storage extends AutoCloseable {
      */
     default RegionStore regions() {
         return RegionStore.NONE;
+    }
+
+    /**
+     * Completes {@link StorageProvider#openUnchanged}: creates missing files, migrates the format
+     * and removes the leftovers of a crash. Call before the first write. Idempotent. The results of
+     * reads stay the same.
+     *
+     * @throws StorageException.Corrupt if the log is corrupt; nothing is changed
+     * @throws StorageException.Full if the disk is full; the caller must close the storage
+     */
+    default void finishOpening() {}
+
+    /**
+     * Checks that the files in use are still in the directory, as this storage has written them.
+     * The node calls this every second, so it must not read much. Thread-safe. See rule STO-06.
+     *
+     * @throws StorageException.Corrupt with the name of a lost file. Reads continue to work as far
+     *     as memory and the open files allow, so that the data can be saved.
+     */
+    default void verifyFilesInPlace() {}
+
+    /**
+     * Returns the files that hold the Raft log, oldest first, or where they belong if there are
+     * none. Error messages name them, and force-new-cluster moves a corrupt log aside. The default
+     * is an empty list, for a backend whose log has no files of its own.
+     */
+    default List<Path> filesOfLog() {
+        return List.of();
+    }
+
+    /** Like {@link #filesOfLog}, for the applied state. */
+    default List<Path> filesOfState() {
+        return List.of();
     }
 
     /**

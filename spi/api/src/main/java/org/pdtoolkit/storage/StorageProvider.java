@@ -20,6 +20,11 @@ import java.util.Set;
  *
  * <p>PRV-05: a directory written by another backend or in a newer disk format is rejected and left
  * unchanged. A directory in an older format is migrated, and the migration is crash-safe.
+ *
+ * <p>PRV-06: an open that reports corruption changes no file.
+ *
+ * <p>PRV-07: if a backend overrides {@link #openUnchanged}, opening a directory in that way,
+ * reading it and closing it changes no file, whatever a crash has left there.
  */
 public interface StorageProvider {
     /** The version of this SPI. The package documentation says when it is incremented. */
@@ -51,4 +56,15 @@ public interface StorageProvider {
      * @throws StorageException.Failed on an I/O error
      */
     Storage open(Path directory, Map<String, String> options);
+
+    /**
+     * Like {@link #open}, but writes nothing to an existing directory until {@link
+     * Storage#finishOpening}, so that the caller can check the data first. See rule PRV-07.
+     *
+     * <p>If only the log is corrupt, the backend may succeed and throw from {@link Storage#log}
+     * instead. The applied state can then be saved.
+     */
+    default Storage openUnchanged(Path directory, Map<String, String> options) {
+        return open(directory, options);
+    }
 }

@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.pdtoolkit.storage.support.DurableFiles;
+import org.pdtoolkit.storage.support.WatchedFiles;
 
 /**
  * Implements {@link FileSystemOps} on the file system of each given path, which is either the real
@@ -18,6 +19,12 @@ import org.pdtoolkit.storage.support.DurableFiles;
  * <p>Thread-safe.
  */
 final class DiskFileSystem implements FileSystemOps {
+    private final WatchedFiles files;
+
+    DiskFileSystem(WatchedFiles files) {
+        this.files = files;
+    }
+
     @Override
     public void createDirectories(Path directory) throws IOException {
         try {
@@ -54,9 +61,9 @@ final class DiskFileSystem implements FileSystemOps {
         return handle(file, StandardOpenOption.READ);
     }
 
-    private static Handle handle(Path file, OpenOption... options) throws IOException {
+    private Handle handle(Path file, OpenOption... options) throws IOException {
         try {
-            return new DiskHandle(file, DurableFiles.open(file, options));
+            return new DiskHandle(file, files.open(file, options));
         } catch (IOException e) {
             throw classify(file, 0, e);
         }
@@ -64,12 +71,12 @@ final class DiskFileSystem implements FileSystemOps {
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        DurableFiles.rename(from, to);
+        files.rename(from, to);
     }
 
     @Override
     public void delete(Path file) throws IOException {
-        Files.deleteIfExists(file);
+        files.delete(file);
     }
 
     @Override

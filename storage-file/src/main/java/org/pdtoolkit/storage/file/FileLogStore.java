@@ -57,9 +57,13 @@ final class FileLogStore implements LogStore {
             throws IOException {
         LogReplay replay = new LogReplay(options.logCacheBytes());
         LogSegments segments = LogSegments.open(fs, directory, options, replay);
-        FileLogStore store = new FileLogStore(segments, replay, fuse);
-        segments.dropBefore(store.firstNeededSegment());
-        return store;
+        return new FileLogStore(segments, replay, fuse);
+    }
+
+    /** Removes the leftovers of a crash. Call before the first write. */
+    void recover() throws IOException {
+        segments.recover();
+        segments.dropBefore(firstNeededSegment());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.pdtoolkit.storage.file;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -23,8 +24,9 @@ final class FileNames {
         return path.resolveSibling(path.getFileName() + TEMPORARY);
     }
 
-    /** Deletes the temporary files left by a crash. */
-    static void deleteTemporaryFiles(FileSystemOps fs, Path directory) throws IOException {
+    /** Creates the directory if necessary, and deletes the temporary files left by a crash. */
+    static void prepareDirectory(FileSystemOps fs, Path directory) throws IOException {
+        fs.createDirectories(directory);
         for (String name : fs.list(directory)) {
             if (name.endsWith(TEMPORARY)) {
                 fs.delete(directory.resolve(name));
@@ -37,7 +39,7 @@ final class FileNames {
      */
     static List<Long> numbers(FileSystemOps fs, Path directory, String suffix, int digits)
             throws IOException {
-        return fs.list(directory).stream()
+        return list(fs, directory).stream()
                 .filter(name -> name.length() == digits + suffix.length())
                 .filter(name -> name.endsWith(suffix))
                 .map(name -> name.substring(0, digits))
@@ -45,5 +47,25 @@ final class FileNames {
                 .map(hex -> Long.parseUnsignedLong(hex, 16))
                 .sorted(Long::compareUnsigned)
                 .toList();
+    }
+
+    /** Returns the names in the directory, or none if it does not exist. */
+    static List<String> list(FileSystemOps fs, Path directory) throws IOException {
+        try {
+            return fs.list(directory);
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+
+    /** Returns the files with the suffix in order, or the directory if there are none. */
+    static List<Path> filesOrDirectory(FileSystemOps fs, Path directory, String suffix)
+            throws IOException {
+        List<Path> files =
+                list(fs, directory).stream()
+                        .filter(name -> name.endsWith(suffix))
+                        .map(directory::resolve)
+                        .toList();
+        return files.isEmpty() ? List.of(directory) : files;
     }
 }

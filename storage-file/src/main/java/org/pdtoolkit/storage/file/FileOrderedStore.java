@@ -30,7 +30,7 @@ import org.pdtoolkit.storage.support.Fuse;
  * #durableIndex} and {@link #usage}.
  */
 final class FileOrderedStore implements OrderedStore {
-    private static final String SUFFIX = ".state";
+    static final String SUFFIX = ".state";
     private static final int NAME_DIGITS = 16;
 
     /**
@@ -64,28 +64,38 @@ final class FileOrderedStore implements OrderedStore {
         this.fuse = fuse;
     }
 
+    /** Loads the state, and changes no file. */
     static FileOrderedStore open(FileSystemOps fs, Path directory, FileOptions options, Fuse fuse)
             throws IOException {
-        fs.createDirectories(directory);
-        FileNames.deleteTemporaryFiles(fs, directory);
         FileOrderedStore store = new FileOrderedStore(fs, directory, options, fuse);
         List<Long> generations = FileNames.numbers(fs, directory, SUFFIX, NAME_DIGITS);
         if (generations.isEmpty()) {
-            store.file = writeWhole(fs, store.path(1), 1, StateImage.EMPTY).publish();
             store.image = StateImage.EMPTY;
         } else {
             // Load only the newest file. It is complete, because it was synced before it was
             // renamed and before older files were deleted.
-            long newest = generations.get(generations.size() - 1);
-            store.load(newest);
-            fs.syncDirectory(directory);
-            for (long old : generations.subList(0, generations.size() - 1)) {
-                fs.delete(store.path(old));
-            }
+            store.load(generations.get(generations.size() - 1));
+            store.fileBytes = store.file.size();
         }
         store.durableIndex = store.image.applied().index();
-        store.fileBytes = store.file.size();
         return store;
+    }
+
+    /** Creates the first file, or removes the leftovers of a crash. Call before the first write. */
+    void recover() throws IOException {
+        FileNames.prepareDirectory(fs, directory);
+        if (file == null) {
+            file = writeWhole(fs, path(1), 1, StateImage.EMPTY).publish();
+            fileBytes = file.size();
+            return;
+        }
+        file.recover();
+        fs.syncDirectory(directory);
+        for (long generation : FileNames.numbers(fs, directory, SUFFIX, NAME_DIGITS)) {
+            if (generation != file.header().number()) {
+                fs.delete(path(generation));
+            }
+        }
     }
 
     private Path path(long generation) {
@@ -339,6 +349,9 @@ final class FileOrderedStore implements OrderedStore {
      * longer be trusted.
      */
     void close() throws IOException {
+        if (file == null) {
+            return;
+        }
         try {
             if (!fuse.blown()) {
                 file.force();

@@ -29,19 +29,18 @@ final class FileSnapshotStore implements SnapshotStore {
     private final SecureRandom random = new SecureRandom();
     private FileWriter writing;
 
-    private FileSnapshotStore(FileSystemOps fs, Path directory, Fuse fuse) {
+    FileSnapshotStore(FileSystemOps fs, Path directory, Fuse fuse) {
         this.fs = fs;
         this.directory = directory;
         this.fuse = fuse;
     }
 
-    static FileSnapshotStore open(FileSystemOps fs, Path directory, Fuse fuse) throws IOException {
-        fs.createDirectories(directory);
-        FileNames.deleteTemporaryFiles(fs, directory);
+    /** Removes the leftovers of a crash. Call before the first write. */
+    void recover() throws IOException {
+        FileNames.prepareDirectory(fs, directory);
         // The previous process may have died between renaming a snapshot and syncing the directory.
         // That snapshot is visible now, so make it durable.
         fs.syncDirectory(directory);
-        return new FileSnapshotStore(fs, directory, fuse);
     }
 
     private Path path(long index, long term) {
@@ -59,7 +58,7 @@ final class FileSnapshotStore implements SnapshotStore {
     private List<SnapshotId> newestFirst() {
         List<SnapshotId> ids = new ArrayList<>();
         try {
-            for (String name : fs.list(directory)) {
+            for (String name : FileNames.list(fs, directory)) {
                 if (name.matches(NAME)) {
                     long index = Long.parseUnsignedLong(name.substring(0, NAME_DIGITS), 16);
                     long term =

@@ -3,17 +3,20 @@ package org.pdtoolkit.storage.file;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.SnapshotStore;
 import org.pdtoolkit.storage.Storage;
+import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.DataDirectory;
 import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.storage.support.Fuse;
 import org.pdtoolkit.storage.support.RegionFiles;
+import org.pdtoolkit.storage.support.WatchedFiles;
 
 /**
  * An open data directory of the file backend.
@@ -31,6 +34,8 @@ import org.pdtoolkit.storage.support.RegionFiles;
  */
 final class FileStorage implements Storage {
     private static final String LOG = "log";
+    private static final String STATE = "state";
+    private static final String SNAPSHOTS = "snap";
 
     /** Version 1 differs from version 2 only in having no {@code FORMAT} file. */
     private static final DataDirectory.Formats FORMATS =
@@ -38,26 +43,36 @@ final class FileStorage implements Storage {
                     FileStorageProvider.NAME, List.of(directory -> {}), FileStorage::detectVersion);
 
     private final DataDirectory directory;
-    private final Fuse fuse;
-    private final FileLogStore log;
+    private final Fuse fuse = new Fuse();
+    private final WatchedFiles watched = new WatchedFiles();
+    private final FileSystemOps fs;
     private final FileSnapshotStore snapshots;
-    private final FileOrderedStore ordered;
     private final RegionFiles regions;
+    private FileOrderedStore ordered;
+
+    /** Is {@code null} if the log is corrupt. */
+    private FileLogStore log;
+
+    private StorageException.Corrupt logDamage;
+
+    private boolean finished;
     private boolean closed;
 
     private FileStorage(
             DataDirectory directory,
-            Fuse fuse,
-            FileLogStore log,
-            FileSnapshotStore snapshots,
-            FileOrderedStore ordered,
-            RegionFiles regions) {
+            Function<WatchedFiles, FileSystemOps> fileSystem,
+            FileOptions options) {
         this.directory = directory;
-        this.fuse = fuse;
-        this.log = log;
-        this.snapshots = snapshots;
-        this.ordered = ordered;
-        this.regions = regions;
+        fs = fileSystem.apply(watched);
+        // The loss of a received snapshot is harmless, so nothing verifies these files.
+        snapshots =
+                new FileSnapshotStore(fileSystem.apply(new WatchedFiles()), path(SNAPSHOTS), fuse);
+        regions = new RegionFiles(path("regions"), options.rewriteBytes());
+        regions.repairOnLoad(false);
+    }
+
+    private Path path(String name) {
+        return directory.path().resolve(name);
     }
 
     private static int detectVersion(Path directory) throws IOException {
@@ -71,52 +86,87 @@ final class FileStorage implements Storage {
         }
     }
 
-    static FileStorage open(FileSystemOps fs, Path path, FileOptions options) {
-        DataDirectory directory = DataDirectory.open(path, FORMATS);
-        FileStorage storage = null;
+    /** Reads the directory, and changes no file. */
+    static FileStorage open(
+            Function<WatchedFiles, FileSystemOps> fs, Path path, FileOptions options) {
+        FileStorage storage =
+                new FileStorage(DataDirectory.openUnchanged(path, FORMATS), fs, options);
+        boolean ready = false;
         try {
-            storage = openLocked(fs, directory, options);
+            storage.whileOpening(() -> storage.load(options));
+            ready = true;
             return storage;
-        } catch (FileSystemOps.NoSpaceException e) {
-            throw Fuse.full(path, e);
-        } catch (IOException e) {
-            throw new Fuse().fail("opening", path, e);
         } finally {
-            if (storage == null) {
-                directory.close();
+            if (!ready) {
+                storage.close();
             }
         }
     }
 
-    private static FileStorage openLocked(
-            FileSystemOps fs, DataDirectory directory, FileOptions options) throws IOException {
-        Fuse fuse = new Fuse();
-        Path path = directory.path();
+    private void load(FileOptions options) throws IOException {
         // The first new file in a directory may be created long after the start.
-        for (String name : List.of(LOG, "state", "snap")) {
-            FileAccess.requireWritableDirectory(path.resolve(name));
+        for (String name : List.of(LOG, STATE, SNAPSHOTS)) {
+            FileAccess.requireWritableDirectory(path(name));
         }
-        FileLogStore log = FileLogStore.open(fs, path.resolve(LOG), options, fuse);
-        FileOrderedStore ordered = null;
-        FileStorage storage = null;
         try {
-            ordered = FileOrderedStore.open(fs, path.resolve("state"), options, fuse);
-            FileSnapshotStore snapshots = FileSnapshotStore.open(fs, path.resolve("snap"), fuse);
-            RegionFiles regions = new RegionFiles(path.resolve("regions"), options.rewriteBytes());
-            storage = new FileStorage(directory, fuse, log, snapshots, ordered, regions);
-            return storage;
-        } finally {
-            if (storage == null) {
-                log.close();
-                if (ordered != null) {
-                    ordered.close();
-                }
-            }
+            log = FileLogStore.open(fs, path(LOG), options, fuse);
+        } catch (StorageException.Corrupt e) {
+            logDamage = e;
+        }
+        ordered = FileOrderedStore.open(fs, path(STATE), options, fuse);
+    }
+
+    private void whileOpening(Step step) {
+        try {
+            step.run();
+        } catch (FileSystemOps.NoSpaceException e) {
+            throw Fuse.full(directory.path(), e);
+        } catch (IOException e) {
+            throw fuse.fail("opening", directory.path(), e);
         }
     }
 
     @Override
-    public LogStore log() {
+    public void finishOpening() {
+        FileLogStore intact = log();
+        if (!finished) {
+            directory.migrate(FORMATS);
+            for (Step step : new Step[] {intact::recover, ordered::recover, snapshots::recover}) {
+                whileOpening(step);
+            }
+            regions.repairOnLoad(true);
+            finished = true;
+        }
+    }
+
+    @Override
+    public void verifyFilesInPlace() {
+        watched.verify();
+    }
+
+    @Override
+    public List<Path> filesOfLog() {
+        return files(LOG, LogSegments.SUFFIX);
+    }
+
+    @Override
+    public List<Path> filesOfState() {
+        return files(STATE, FileOrderedStore.SUFFIX);
+    }
+
+    private List<Path> files(String name, String suffix) {
+        try {
+            return FileNames.filesOrDirectory(fs, path(name), suffix);
+        } catch (IOException e) {
+            throw fuse.fail("listing", path(name), e);
+        }
+    }
+
+    @Override
+    public FileLogStore log() {
+        if (log == null) {
+            throw logDamage;
+        }
         return log;
     }
 
@@ -150,9 +200,17 @@ final class FileStorage implements Storage {
 
     private void closeParts() {
         IOException failure = null;
-        for (Closing part : new Closing[] {log::close, ordered::close, snapshots::close}) {
+        List<Step> parts = new ArrayList<>();
+        if (log != null) {
+            parts.add(log::close);
+        }
+        if (ordered != null) {
+            parts.add(ordered::close);
+        }
+        parts.add(snapshots::close);
+        for (Step part : parts) {
             try {
-                part.close();
+                part.run();
             } catch (IOException e) {
                 if (failure == null) {
                     failure = e;
@@ -166,7 +224,7 @@ final class FileStorage implements Storage {
         }
     }
 
-    private interface Closing {
-        void close() throws IOException;
+    private interface Step {
+        void run() throws IOException;
     }
 }

@@ -4,10 +4,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.pdtoolkit.storage.Capability;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.StorageProvider;
+import org.pdtoolkit.storage.support.DataDirectory;
+import org.pdtoolkit.storage.support.WatchedFiles;
 
 /**
  * The {@code file} backend, which stores a node's data in checksummed flat files in one directory.
@@ -17,14 +20,14 @@ import org.pdtoolkit.storage.StorageProvider;
 public final class FileStorageProvider implements StorageProvider {
     static final String NAME = "file";
 
-    private final FileSystemOps fs;
+    private final Function<WatchedFiles, FileSystemOps> fs;
 
     /** Creates a provider on the real file system. Called by {@link java.util.ServiceLoader}. */
     public FileStorageProvider() {
-        this(new DiskFileSystem());
+        this(DiskFileSystem::new);
     }
 
-    FileStorageProvider(FileSystemOps fs) {
+    FileStorageProvider(Function<WatchedFiles, FileSystemOps> fs) {
         this.fs = fs;
     }
 
@@ -50,6 +53,11 @@ public final class FileStorageProvider implements StorageProvider {
 
     @Override
     public Storage open(Path directory, Map<String, String> options) {
+        return DataDirectory.finishOpening(openUnchanged(directory, options));
+    }
+
+    @Override
+    public Storage openUnchanged(Path directory, Map<String, String> options) {
         return FileStorage.open(fs, directory, FileOptions.parse(options));
     }
 }

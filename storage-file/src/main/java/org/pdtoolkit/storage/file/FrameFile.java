@@ -28,6 +28,7 @@ final class FrameFile implements AutoCloseable {
     private long durable;
     private long sequence;
     private int chain;
+    private boolean torn;
 
     private FrameFile(
             FileSystemOps.Handle handle, Path path, FileHeader header, int allocationUnit) {
@@ -63,8 +64,7 @@ final class FrameFile implements AutoCloseable {
     }
 
     /**
-     * Opens a scanned file for appending after its last valid frame. Truncates a torn tail and
-     * syncs the file.
+     * Continues a scanned file after its last valid frame. Call {@link #recover} before appending.
      */
     static FrameFile resume(
             FileSystemOps.Handle handle,
@@ -74,18 +74,23 @@ final class FrameFile implements AutoCloseable {
             int allocationUnit)
             throws IOException {
         FrameFile file = new FrameFile(handle, path, header, allocationUnit);
-        if (at.torn()) {
-            handle.truncate(at.offset());
-        }
-        // Sync now: if the previous process was killed, the data just read may be only in the page
-        // cache.
-        handle.force();
+        file.torn = at.torn();
         file.tail = at.offset();
-        file.allocated = Math.max(at.offset(), handle.size());
+        file.allocated = at.torn() ? at.offset() : Math.max(at.offset(), handle.size());
         file.durable = at.offset();
         file.sequence = at.sequence();
         file.chain = at.chain();
         return file;
+    }
+
+    /** Truncates a torn tail, and syncs the file. */
+    void recover() throws IOException {
+        if (torn) {
+            handle.truncate(tail);
+            torn = false;
+        }
+        // If the previous process was killed, the data just read may be only in the page cache.
+        handle.force();
     }
 
     Path path() {

@@ -143,8 +143,12 @@ final class LogReplay {
         index.dropThrough(baseIndex);
     }
 
-    /** Checks that no entries are missing. Called after all segments have been replayed. */
-    void finish() {
+    /**
+     * Checks that no entries are missing. Called after all segments have been replayed.
+     *
+     * @param previous the segment that would precede the first replayed one
+     */
+    void finish(Path previous) {
         if (baseIndex < 0 || index.first() <= baseIndex) {
             throw Fuse.corrupt(
                     file,
@@ -154,10 +158,11 @@ final class LogReplay {
         }
         if (index.first() > baseIndex + 1) {
             throw Fuse.corrupt(
-                    file,
+                    previous,
                     0,
-                    "a log that starts at index " + index.first(),
-                    "entry " + (baseIndex + 1) + " (the segment file with that entry is missing)");
+                    "that the segment file is missing, so that the log starts at index "
+                            + index.first(),
+                    "entry " + (baseIndex + 1));
         }
     }
 }

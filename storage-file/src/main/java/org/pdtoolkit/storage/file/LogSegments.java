@@ -29,6 +29,9 @@ final class LogSegments {
     /** The random checksum salt of each existing segment, by segment number. */
     private final TreeMap<Integer, Long> salts = new TreeMap<>();
 
+    /** The segments before the last gap in the numbering. */
+    private final List<Integer> beforeGap = new ArrayList<>();
+
     private FrameFile active;
 
     private LogSegments(FileSystemOps fs, Path directory, FileOptions options) {
@@ -37,10 +40,9 @@ final class LogSegments {
         this.options = options;
     }
 
+    /** Replays the segments, and changes no file. */
     static LogSegments open(FileSystemOps fs, Path directory, FileOptions options, LogReplay replay)
             throws IOException {
-        fs.createDirectories(directory);
-        FileNames.deleteTemporaryFiles(fs, directory);
         LogSegments segments = new LogSegments(fs, directory, options);
         List<Integer> run = segments.lastRun();
         int chain = 0;
@@ -58,7 +60,7 @@ final class LogSegments {
                             path,
                             32,
                             "a segment that starts at frame " + header.firstSequence(),
-                            "frame " + sequence + ", where the previous segment ends");
+                            "frame " + sequence + ", where " + segments.path(number - 1) + " ends");
                 }
                 replay.segment(path, header);
                 tail = new FrameScanner(handle, path, header).scan(replay::frame);
@@ -83,17 +85,32 @@ final class LogSegments {
             }
         }
         if (!run.isEmpty()) {
-            fs.syncDirectory(directory);
-            replay.finish();
+            try {
+                replay.finish(segments.path(run.get(0) - 1));
+            } catch (RuntimeException e) {
+                segments.close();
+                throw e;
+            }
         }
         return segments;
     }
 
+    /** Removes the leftovers of a crash, and makes the replayed frames durable. */
+    void recover() throws IOException {
+        FileNames.prepareDirectory(fs, directory);
+        if (active != null) {
+            active.recover();
+            fs.syncDirectory(directory);
+        }
+        for (int number : beforeGap) {
+            fs.delete(path(number));
+        }
+    }
+
     /**
-     * Returns the segment numbers after the last gap in the numbering, and deletes the segments
-     * before the gap. A gap is normal after a crash, which can bring back deleted segments because
-     * deletions are not synced. If a needed segment is missing instead, {@link LogReplay#finish}
-     * reports it.
+     * Returns the segment numbers after the last gap in the numbering. A gap is normal after a
+     * crash, which can bring back deleted segments because deletions are not synced. If a needed
+     * segment is missing instead, {@link LogReplay#finish} reports it.
      */
     private List<Integer> lastRun() throws IOException {
         List<Integer> run = new ArrayList<>();
@@ -106,9 +123,7 @@ final class LogSegments {
                         "1 to " + Integer.MAX_VALUE);
             }
             if (!run.isEmpty() && run.get(run.size() - 1) + 1 != number) {
-                for (int stale : run) {
-                    fs.delete(path(stale));
-                }
+                beforeGap.addAll(run);
                 run.clear();
             }
             run.add(Math.toIntExact(number));

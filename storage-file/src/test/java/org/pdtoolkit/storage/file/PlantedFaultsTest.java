@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.opentest4j.AssertionFailedError;
 import org.pdtoolkit.storage.StorageProvider;
+import org.pdtoolkit.storage.support.WatchedFiles;
 import org.pdtoolkit.storage.tck.StorageKit;
 
 /**
@@ -23,7 +24,7 @@ import org.pdtoolkit.storage.tck.StorageKit;
 class PlantedFaultsTest {
     /** A forwarding file system whose subclasses inject bugs by overriding methods. */
     private static class FaultyFileSystem implements FileSystemOps {
-        private final FileSystemOps real = new DiskFileSystem();
+        private final FileSystemOps real = new DiskFileSystem(new WatchedFiles());
 
         @Override
         public void createDirectories(Path directory) throws IOException {
@@ -215,7 +216,7 @@ class PlantedFaultsTest {
     }
 
     private static StorageKit kit(FileSystemOps variant) {
-        StorageProvider provider = new FileStorageProvider(variant);
+        StorageProvider provider = new FileStorageProvider(files -> variant);
         return new StorageKit() {
             @Override
             public StorageProvider provider() {

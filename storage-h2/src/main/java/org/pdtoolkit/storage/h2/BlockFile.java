@@ -68,9 +68,14 @@ final class BlockFile implements AutoCloseable {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Path path;
-    private final FileChannel channel;
-    private final Journal journal;
-    private final long salt;
+    private final long journalBytes;
+    private final Opener opener;
+
+    // Set when the file is opened, or by create() if it was missing.
+    private FileChannel channel;
+    private Journal journal;
+    private long salt;
+
     private final int heldBlocksMax;
 
     /** Blocks written since the last {@link #force}. */
@@ -83,13 +88,11 @@ final class BlockFile implements AutoCloseable {
     private long durableLength;
     private volatile long fileBytes;
 
-    private BlockFile(
-            Path path, FileChannel channel, Journal journal, long salt, int heldBlocksMax) {
+    private BlockFile(Path path, long journalBytes, Opener opener) {
         this.path = path;
-        this.channel = channel;
-        this.journal = journal;
-        this.salt = salt;
-        this.heldBlocksMax = heldBlocksMax;
+        this.journalBytes = journalBytes;
+        this.opener = opener;
+        this.heldBlocksMax = (int) (journalBytes * HELD_FACTOR / BLOCK);
     }
 
     /** Opens the block file or its journal. New files must be accessible only to the owner. */
@@ -107,16 +110,50 @@ final class BlockFile implements AutoCloseable {
      * @throws StorageException.Incompatible if the format version is not supported
      */
     static BlockFile open(Path path, long journalBytes, Opener opener) throws IOException {
-        Path journalPath = path.resolveSibling(path.getFileName() + JOURNAL);
-        if (!Files.exists(path)) {
-            create(path, journalPath, opener);
+        BlockFile file = openUnchanged(path, journalBytes, opener);
+        file.createIfMissing();
+        return file;
+    }
+
+    /**
+     * Like {@link #open}, but takes a missing file for an empty one. Call {@link #createIfMissing}
+     * before {@link #force}.
+     */
+    static BlockFile openUnchanged(Path path, long journalBytes, Opener opener) throws IOException {
+        BlockFile file = new BlockFile(path, journalBytes, opener);
+        Path journalPath = journalOf(path);
+        if (Files.exists(path)) {
+            file.load();
+        } else if (Files.exists(journalPath) && Files.size(journalPath) != 0) {
+            throw Fuse.corrupt(
+                    path,
+                    0,
+                    "that the file is missing",
+                    "the block file for the journal " + journalPath);
         }
-        FileChannel channel = null;
+        return file;
+    }
+
+    static Path journalOf(Path path) {
+        return path.resolveSibling(path.getFileName() + JOURNAL);
+    }
+
+    void createIfMissing() throws IOException {
+        if (channel == null) {
+            create(path, journalOf(path), opener);
+            long unsaved = length;
+            load();
+            length = unsaved;
+        }
+    }
+
+    private void load() throws IOException {
+        Path journalPath = journalOf(path);
         FileChannel journalChannel = null;
-        BlockFile file = null;
+        boolean ready = false;
         try {
             channel = opener.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
-            long salt = readHeader(path, channel);
+            salt = readHeader(path, channel);
             if (!Files.exists(journalPath)) {
                 throw Fuse.corrupt(
                         journalPath, 0, "that the file is missing", "the journal of " + path);
@@ -124,22 +161,14 @@ final class BlockFile implements AutoCloseable {
             journalChannel =
                     opener.open(journalPath, StandardOpenOption.READ, StandardOpenOption.WRITE);
             JournalScan.Result found = JournalScan.scan(journalPath, journalChannel, salt);
-            Journal journal = new Journal(journalPath, journalChannel, salt, journalBytes, found);
-            BlockFile opened =
-                    new BlockFile(
-                            path,
-                            channel,
-                            journal,
-                            salt,
-                            (int) (journalBytes * HELD_FACTOR / BLOCK));
-            opened.replayJournal(found);
+            journal = new Journal(journalPath, journalChannel, salt, journalBytes, found);
+            replayJournal(found);
             if (!found.batches().isEmpty()) {
                 journalChannel.force(false); // Sync: the journal may be only in the page cache.
             }
-            file = opened;
-            return file;
+            ready = true;
         } finally {
-            if (file == null) {
+            if (!ready) {
                 closeAll(channel, journalChannel);
             }
         }
@@ -158,20 +187,12 @@ final class BlockFile implements AutoCloseable {
      * always means data loss, never an interrupted creation.
      */
     private static void create(Path path, Path journalPath, Opener opener) throws IOException {
-        try (FileChannel made =
-                opener.open(
+        opener.open(
                         journalPath,
                         StandardOpenOption.CREATE,
                         StandardOpenOption.READ,
-                        StandardOpenOption.WRITE)) {
-            if (made.size() != 0) {
-                throw Fuse.corrupt(
-                        path,
-                        0,
-                        "that the file is missing",
-                        "the block file for the journal " + journalPath);
-            }
-        }
+                        StandardOpenOption.WRITE)
+                .close();
         ByteBuffer header = ByteBuffer.allocate(HEADER);
         header.putLong(MAGIC).putInt(VERSION).putLong(RANDOM.nextLong());
         header.putInt(headerCrc(header));
@@ -525,7 +546,9 @@ final class BlockFile implements AutoCloseable {
     @Override
     public void close() throws IOException {
         closeAll(channel, null);
-        journal.close();
+        if (journal != null) {
+            journal.close();
+        }
     }
 
     static void readFully(FileChannel channel, ByteBuffer target, long position)

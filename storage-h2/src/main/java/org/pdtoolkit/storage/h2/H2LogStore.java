@@ -284,9 +284,4 @@ final class H2LogStore implements LogStore {
     void close() {
         store.close();
     }
-
-    /** Closes the files without writing. */
-    void abandon() {
-        store.closeFile();
-    }
 }

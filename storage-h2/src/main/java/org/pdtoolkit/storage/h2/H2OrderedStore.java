@@ -255,9 +255,4 @@ final class H2OrderedStore implements OrderedStore {
     void close() {
         store.close();
     }
-
-    /** Closes the files without writing. */
-    void abandon() {
-        store.closeFile();
-    }
 }

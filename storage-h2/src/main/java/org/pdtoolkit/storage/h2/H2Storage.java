@@ -3,6 +3,7 @@ package org.pdtoolkit.storage.h2;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.RegionStore;
@@ -12,6 +13,7 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.DataDirectory;
 import org.pdtoolkit.storage.support.Fuse;
 import org.pdtoolkit.storage.support.RegionFiles;
+import org.pdtoolkit.storage.support.WatchedFiles;
 
 /**
  * An open data directory of the H2 backend.
@@ -46,72 +48,100 @@ final class H2Storage implements Storage {
     private static final long CACHE_UNIT = 1 << 20;
 
     private final DataDirectory directory;
-    private final Fuse fuse;
-    private final H2LogStore log;
-    private final H2OrderedStore ordered;
-    private final H2SnapshotStore snapshots;
+    private final Fuse fuse = new Fuse();
+    private final WatchedFiles watched = new WatchedFiles();
+    private final StoreContext context;
     private final RegionFiles regions;
+    private H2OrderedStore ordered;
+    private H2SnapshotStore snapshots;
+
+    /** Is {@code null} if the log is corrupt. */
+    private H2LogStore log;
+
+    private StorageException.Corrupt logDamage;
+    private boolean finished;
     private boolean closed;
 
     private H2Storage(
             DataDirectory directory,
-            Fuse fuse,
-            H2LogStore log,
-            H2OrderedStore ordered,
-            H2SnapshotStore snapshots,
-            RegionFiles regions) {
+            H2Options options,
+            Function<WatchedFiles, BlockFile.Opener> opener) {
         this.directory = directory;
-        this.fuse = fuse;
-        this.log = log;
-        this.ordered = ordered;
-        this.snapshots = snapshots;
-        this.regions = regions;
+        context = new StoreContext(options, opener.apply(watched), fuse);
+        regions = new RegionFiles(path("regions"), options.compactBytes());
+        regions.repairOnLoad(false);
+    }
+
+    private Path path(String name) {
+        return directory.path().resolve(name);
     }
 
     private static int unmarkedVersion(Path path) {
         return Files.exists(path.resolve(LOG)) ? 1 : 0;
     }
 
-    static H2Storage open(Path path, H2Options options, BlockFile.Opener opener) {
-        DataDirectory directory = DataDirectory.open(path, FORMATS);
-        H2Storage storage = null;
+    /** Reads the directory, and changes no file. */
+    static H2Storage open(
+            Path path, H2Options options, Function<WatchedFiles, BlockFile.Opener> opener) {
+        H2Storage storage =
+                new H2Storage(DataDirectory.openUnchanged(path, FORMATS), options, opener);
+        boolean ready = false;
         try {
-            storage = openLocked(directory, new StoreContext(options, opener, new Fuse()));
+            storage.load();
+            ready = true;
             return storage;
         } finally {
-            if (storage == null) {
-                directory.close();
+            if (!ready) {
+                storage.close();
             }
         }
     }
 
-    private static H2Storage openLocked(DataDirectory directory, StoreContext setup) {
-        Path path = directory.path();
+    private void load() {
         long smallCache =
-                Math.max(CACHE_UNIT, Math.min(SMALL_CACHE_MAX, setup.options().cacheBytes() / 4));
-        H2LogStore log = H2LogStore.open(path.resolve(LOG), setup, smallCache);
-        H2OrderedStore ordered = null;
-        H2Storage storage = null;
+                Math.max(CACHE_UNIT, Math.min(SMALL_CACHE_MAX, context.options().cacheBytes() / 4));
         try {
-            ordered = H2OrderedStore.open(path.resolve(STATE), setup);
-            H2SnapshotStore snapshots =
-                    H2SnapshotStore.open(path.resolve(SNAPSHOTS), setup, CACHE_UNIT);
-            RegionFiles regions =
-                    new RegionFiles(path.resolve("regions"), setup.options().compactBytes());
-            storage = new H2Storage(directory, setup.fuse(), log, ordered, snapshots, regions);
-            return storage;
-        } finally {
-            if (storage == null) {
-                log.abandon();
-                if (ordered != null) {
-                    ordered.abandon();
-                }
-            }
+            log = H2LogStore.open(path(LOG), context, smallCache);
+        } catch (StorageException.Corrupt e) {
+            logDamage = e;
+        }
+        ordered = H2OrderedStore.open(path(STATE), context);
+        snapshots = H2SnapshotStore.open(path(SNAPSHOTS), context, CACHE_UNIT);
+    }
+
+    @Override
+    public void finishOpening() {
+        if (log == null) {
+            throw logDamage;
+        }
+        if (!finished) {
+            directory.migrate(FORMATS);
+            context.createMissingFiles();
+            regions.repairOnLoad(true);
+            finished = true;
         }
     }
 
     @Override
+    public void verifyFilesInPlace() {
+        watched.verify();
+    }
+
+    @Override
+    public List<Path> filesOfLog() {
+        return List.of(path(LOG), BlockFile.journalOf(path(LOG)));
+    }
+
+    @Override
+    public List<Path> filesOfState() {
+        return List.of(path(STATE), BlockFile.journalOf(path(STATE)));
+    }
+
+    @Override
     public LogStore log() {
+        if (log == null) {
+            throw logDamage;
+        }
         return log;
     }
 
@@ -137,7 +167,7 @@ final class H2Storage implements Storage {
         }
         RuntimeException failure = null;
         try {
-            if (!fuse.blown()) {
+            if (finished && !fuse.blown()) {
                 ordered.flush();
             }
         } catch (StorageException.Full e) {
@@ -147,10 +177,16 @@ final class H2Storage implements Storage {
         }
         closed = true;
         fuse.close();
-        for (Runnable part :
-                new Runnable[] {
-                    log::close, ordered::close, snapshots::close, regions::close, directory::close
-                }) {
+        List<Runnable> parts =
+                finished
+                        ? List.of(
+                                log::close,
+                                ordered::close,
+                                snapshots::close,
+                                regions::close,
+                                directory::close)
+                        : List.of(context::closeFiles, regions::close, directory::close);
+        for (Runnable part : parts) {
             try {
                 part.run();
             } catch (RuntimeException e) {

@@ -4,11 +4,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.pdtoolkit.storage.Capability;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.StorageProvider;
-import org.pdtoolkit.storage.support.DurableFiles;
+import org.pdtoolkit.storage.support.DataDirectory;
+import org.pdtoolkit.storage.support.WatchedFiles;
 
 /**
  * The {@code h2} backend, which uses three MVStores (versioned B-trees). The applied state may be
@@ -19,15 +21,15 @@ import org.pdtoolkit.storage.support.DurableFiles;
 public final class H2StorageProvider implements StorageProvider {
     static final String NAME = "h2";
 
-    private final BlockFile.Opener opener;
+    private final Function<WatchedFiles, BlockFile.Opener> opener;
 
     /** Creates a provider. Called by {@link java.util.ServiceLoader}. */
     public H2StorageProvider() {
-        this(DurableFiles::open);
+        opener = files -> files::open;
     }
 
     H2StorageProvider(BlockFile.Opener opener) {
-        this.opener = opener;
+        this.opener = files -> opener;
     }
 
     @Override
@@ -52,6 +54,11 @@ public final class H2StorageProvider implements StorageProvider {
 
     @Override
     public Storage open(Path directory, Map<String, String> options) {
+        return DataDirectory.finishOpening(openUnchanged(directory, options));
+    }
+
+    @Override
+    public Storage openUnchanged(Path directory, Map<String, String> options) {
         return H2Storage.open(directory, H2Options.parse(options), opener);
     }
 }

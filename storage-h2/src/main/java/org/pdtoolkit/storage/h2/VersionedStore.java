@@ -123,7 +123,7 @@ final class VersionedStore {
             Function<VersionedStore, T> loader) {
         BlockFile file;
         try {
-            file = BlockFile.open(path, setup.options().journalBytes(), setup.opener());
+            file = setup.open(path);
         } catch (IOException e) {
             throw classify(path, "opening", e, setup.fuse());
         }
@@ -507,7 +507,7 @@ final class VersionedStore {
         return translated;
     }
 
-    private static StorageException classify(Path path, String action, IOException e, Fuse fuse) {
+    static StorageException classify(Path path, String action, IOException e, Fuse fuse) {
         return DurableFiles.isOutOfSpace(path, 0, e)
                 ? Fuse.full(path, e)
                 : fuse.fail(action, path, e);

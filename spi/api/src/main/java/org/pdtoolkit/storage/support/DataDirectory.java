@@ -7,10 +7,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 
 /**
@@ -70,10 +74,17 @@ public final class DataDirectory implements AutoCloseable {
     private final String key;
     private final FileChannel lock;
 
-    private DataDirectory(Path path, String key, FileChannel lock) {
+    /** The content of the lock file before it was locked, or {@code null} if there was no file. */
+    private final byte[] lockBefore;
+
+    /** Whether the caller may have changed the directory, so that the lock file stays. */
+    private boolean used;
+
+    private DataDirectory(Path path, String key, FileChannel lock, byte[] lockBefore) {
         this.path = path;
         this.key = key;
         this.lock = lock;
+        this.lockBefore = lockBefore;
     }
 
     /**
@@ -87,13 +98,29 @@ public final class DataDirectory implements AutoCloseable {
      * @throws StorageException.Failed on an I/O error, or if this user cannot use the directory
      */
     public static DataDirectory open(Path path, Formats formats) {
+        return open(path, formats, true);
+    }
+
+    /**
+     * Like {@link #open}, but leaves the format to {@link #migrate}. Use it only if the backend can
+     * read its older formats.
+     */
+    public static DataDirectory openUnchanged(Path path, Formats formats) {
+        return open(path, formats, false);
+    }
+
+    private static DataDirectory open(Path path, Formats formats, boolean migrates) {
         try {
             FileAccess.requireWritableDirectory(path);
             DurableFiles.createDirectories(path);
             DataDirectory directory = lock(path);
             boolean ready = false;
             try {
-                directory.migrate(formats);
+                if (migrates) {
+                    directory.migrate(formats);
+                } else {
+                    directory.version(formats);
+                }
                 ready = true;
                 return directory;
             } finally {
@@ -102,10 +129,29 @@ public final class DataDirectory implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            throw DurableFiles.isOutOfSpace(path, 0, e)
-                    ? Fuse.full(path, e)
-                    : new Fuse().fail("opening", path, e);
+            throw openFailure(path, e);
         }
+    }
+
+    /** Returns the storage after {@link Storage#finishOpening}, and closes it if that fails. */
+    public static Storage finishOpening(Storage unchanged) {
+        try {
+            unchanged.finishOpening();
+            return unchanged;
+        } catch (RuntimeException | Error failure) {
+            try {
+                unchanged.close();
+            } catch (RuntimeException second) {
+                failure.addSuppressed(second);
+            }
+            throw failure;
+        }
+    }
+
+    private static StorageException openFailure(Path path, IOException e) {
+        return DurableFiles.isOutOfSpace(path, 0, e)
+                ? Fuse.full(path, e)
+                : new Fuse().fail("opening", path, e);
     }
 
     /**
@@ -122,15 +168,28 @@ public final class DataDirectory implements AutoCloseable {
         FileChannel channel = null;
         boolean held = false;
         try {
-            channel = DurableFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            if (channel.tryLock() == null) {
+            Optional<BasicFileAttributes> before = WatchedFiles.attributes(file);
+            channel =
+                    DurableFiles.open(
+                            file,
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.READ,
+                            StandardOpenOption.WRITE);
+            // The previous holder may have deleted the file after this process had opened it.
+            if (channel.tryLock() == null || !isStill(file, before)) {
                 throw locked(path, readHolderPid(file));
             }
-            channel.truncate(0);
-            String holder = ProcessHandle.current().pid() + "\n";
-            channel.write(ByteBuffer.wrap(holder.getBytes(StandardCharsets.US_ASCII)), 0);
+            ByteBuffer content = ByteBuffer.allocate(HOLDER_BYTES_MAX);
+            channel.read(content, 0);
+            overwrite(
+                    channel,
+                    (ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII));
             held = true;
-            return new DataDirectory(path, key, channel);
+            return new DataDirectory(
+                    path,
+                    key,
+                    channel,
+                    before.isEmpty() ? null : Arrays.copyOf(content.array(), content.position()));
         } finally {
             if (!held) {
                 HELD.remove(key);
@@ -139,6 +198,22 @@ public final class DataDirectory implements AutoCloseable {
                 }
             }
         }
+    }
+
+    private static boolean isStill(Path file, Optional<BasicFileAttributes> before)
+            throws IOException {
+        Optional<BasicFileAttributes> now = WatchedFiles.attributes(file);
+        return now.isPresent()
+                && (before.isEmpty()
+                        || Objects.equals(before.get().fileKey(), now.get().fileKey()));
+    }
+
+    /** Writes before it truncates, so that a full disk cannot take the file's block away. */
+    private static void overwrite(FileChannel channel, byte[] content) throws IOException {
+        if (content.length > 0) {
+            channel.write(ByteBuffer.wrap(content), 0);
+        }
+        channel.truncate(content.length);
     }
 
     private static StorageException locked(Path path, String holder) {
@@ -160,7 +235,8 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private void migrate(Formats formats) throws IOException {
+    /** Returns the directory's format version, or 0 if it is new. */
+    private int version(Formats formats) throws IOException {
         StorageFormat current = formats.current();
         Optional<StorageFormat> marked = StorageFormat.of(path);
         int version =
@@ -185,13 +261,27 @@ public final class DataDirectory implements AutoCloseable {
                             + current.version()
                             + ". Use the release that wrote the directory, or a newer one");
         }
-        if (version == 0) {
-            current.write(path);
-            return;
-        }
-        for (; version < current.version(); version++) {
-            formats.migrations().get(version - 1).run(path);
-            new StorageFormat(current.backend(), version + 1).write(path);
+        return version;
+    }
+
+    /**
+     * Brings the directory to the current format, and writes a missing {@code FORMAT} file. Throws
+     * what {@link #open} throws.
+     */
+    public void migrate(Formats formats) {
+        try {
+            StorageFormat current = formats.current();
+            int version = version(formats);
+            used = true;
+            for (; version > 0 && version < current.version(); version++) {
+                formats.migrations().get(version - 1).run(path);
+                new StorageFormat(current.backend(), version + 1).write(path);
+            }
+            if (!Files.exists(path.resolve(StorageFormat.FILE))) {
+                current.write(path);
+            }
+        } catch (IOException e) {
+            throw openFailure(path, e);
         }
     }
 
@@ -200,20 +290,34 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Releases the lock. Idempotent.
+     * Releases the lock. Restores the lock file, unless the directory was migrated. Idempotent.
      *
      * @throws StorageException.Failed on an I/O error
      */
     @Override
     public void close() {
         if (lock.isOpen()) {
-            try {
-                lock.close();
+            try (lock) {
+                if (!used) {
+                    restoreLockFile();
+                }
             } catch (IOException e) {
                 throw new Fuse().fail("unlocking", path, e);
             } finally {
                 HELD.remove(key);
             }
+        }
+    }
+
+    private void restoreLockFile() {
+        try {
+            if (lockBefore == null) {
+                Files.deleteIfExists(path.resolve(LOCK));
+            } else {
+                overwrite(lock, lockBefore);
+            }
+        } catch (IOException e) {
+            return; // The file holds no data, and the next holder overwrites it.
         }
     }
 }

@@ -11,6 +11,10 @@ import org.pdtoolkit.storage.StorageException;
  * fsync, so no later result of the storage can be trusted. Thread-safe.
  */
 public final class Fuse {
+    private static final String REPAIR =
+            "Repair the member with 'pd-node storage repair DIR --config FILE', or restore a"
+                    + " backup if the other members have no quorum";
+
     private volatile String blown;
     private volatile boolean closed;
 
@@ -72,9 +76,18 @@ public final class Fuse {
                         + found
                         + ", expected "
                         + expected
-                        + ". A crash cannot cause this damage. Repair the member with 'pd-node"
-                        + " storage repair DIR --config FILE', or restore a backup if the other"
-                        + " members have no quorum");
+                        + ". A crash cannot cause this damage. "
+                        + REPAIR);
+    }
+
+    /**
+     * Returns the exception for a file that another program has changed while it was in use.
+     *
+     * @param fate what happened to the file, such as "deleted"
+     */
+    public static StorageException lost(Path file, String fate) {
+        return new StorageException.Corrupt(
+                file + " was " + fate + " while it was in use. " + REPAIR);
     }
 
     /** Returns whether a failure has been recorded. */

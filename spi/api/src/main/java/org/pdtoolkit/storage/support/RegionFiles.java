@@ -49,6 +49,10 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
     private int copying;
     private int nextCopy;
     private boolean written;
+
+    /** Whether a load may truncate a torn file and rewrite a damaged one. */
+    private boolean repairs = true;
+
     private volatile Usage usage = new Usage(0, 0, 0);
     private volatile String failure;
     private volatile boolean closed;
@@ -63,6 +67,17 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
         this.directory = directory;
         this.allowance = allowance;
         this.partBytes = (int) Math.min(allowance, PART_BYTES_MAX);
+    }
+
+    /**
+     * Sets whether {@link #load} may truncate a torn file and rewrite a damaged one, as it does by
+     * default. If not, it changes nothing, and the store must not be written.
+     */
+    public void repairOnLoad(boolean allowed) {
+        if (allowed && !repairs) {
+            log = null; // It has no open file, and the next write loads it again.
+        }
+        repairs = allowed;
     }
 
     private interface Work {
@@ -121,7 +136,7 @@ public final class RegionFiles implements RegionStore, AutoCloseable {
             log = null;
             copied = null;
         }
-        log = RegionLog.open(directory, partBytes, visitor);
+        log = RegionLog.open(directory, partBytes, repairs, visitor);
     }
 
     @Override

@@ -73,7 +73,8 @@ final class RegionLog implements AutoCloseable {
     }
 
     /** Reads all files, newest first, and passes the latest value of each region to the visitor. */
-    static RegionLog open(Path directory, int partBytes, RegionStore.Visitor visitor)
+    static RegionLog open(
+            Path directory, int partBytes, boolean repairs, RegionStore.Visitor visitor)
             throws IOException {
         RegionLog log = new RegionLog(directory, partBytes);
         List<Integer> numbers = numbers(directory);
@@ -93,6 +94,9 @@ final class RegionLog implements AutoCloseable {
             if (scan.corruptRanges() > 0) {
                 damaged.add(number);
             }
+        }
+        if (!repairs) {
+            return log;
         }
         boolean ready = false;
         try {

@@ -56,6 +56,8 @@ final class KitCounts {
                     "the disk space of snapshot installs that a kill interrupts",
                     ClockRules.class,
                     "steps of the wall clock",
+                    UnchangedRules.class,
+                    "that a refused directory stays unchanged, and that lost files are noticed",
                     RegionCrashRules.class,
                     "region metadata under power loss, corruption and disk errors");
 

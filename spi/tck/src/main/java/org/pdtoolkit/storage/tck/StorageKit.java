@@ -26,6 +26,7 @@ public abstract class StorageKit
                 CrashRules,
                 KillRules,
                 FaultRules,
+                UnchangedRules,
                 DamageRules {
     @TempDir Path temporary;
 

@@ -12,6 +12,8 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.pdtoolkit.bytes.Bytes;
@@ -32,6 +34,9 @@ final class PlainFiles {
     private final Path directory;
     private final Fuse fuse;
     private final Flaw flaw;
+
+    /** The size of each file when it was last read or written. */
+    private final Map<Path, Long> sizes = new ConcurrentHashMap<>();
 
     PlainFiles(Path directory, Fuse fuse, Flaw flaw) {
         this.directory = directory;
@@ -118,8 +123,12 @@ final class PlainFiles {
                                 && name.endsWith(PlainSnapshots.SUFFIX));
         // No file is empty, and four zero bytes would pass as an empty one with its checksum.
         if (length <= 0 || checked && ByteBuffer.wrap(bytes).getInt(length) != crc(bytes, length)) {
+            if (flaw == Flaw.FAILED_OPEN_DELETES_THE_DAMAGED_FILE) {
+                delete(List.of(name));
+            }
             throw Fuse.corrupt(file, 0, "a wrong checksum", "the checksum of the content");
         }
+        sizes.put(file, (long) bytes.length);
         return Bytes.copyOf(bytes, 0, length).toArray();
     }
 
@@ -135,6 +144,26 @@ final class PlainFiles {
         ByteBuffer bytes = ByteBuffer.allocate(content.length + CRC_BYTES);
         bytes.put(content).putInt(crc(content, content.length)).flip();
         run("writing", file, () -> replace(file, bytes));
+        sizes.put(file, (long) bytes.limit());
+    }
+
+    /** Throws if the file has lost its name or its size since it was last read or written. */
+    void verifyInPlace(Path file) {
+        Long size = sizes.get(file);
+        run(
+                "checking",
+                file,
+                () -> {
+                    if (size != null
+                            && flaw != Flaw.LOST_FILE_NOT_NOTICED
+                            && (!Files.exists(file) || Files.size(file) != size)) {
+                        throw Fuse.lost(file, "deleted or truncated");
+                    }
+                });
+    }
+
+    Path path(String name) {
+        return directory.resolve(name);
     }
 
     private void replace(Path file, ByteBuffer bytes) throws IOException {

@@ -25,20 +25,25 @@ import org.pdtoolkit.storage.support.Fuse;
  * </pre>
  */
 final class PlainStorage implements Storage {
+    private static final DataDirectory.Formats FORMATS =
+            new DataDirectory.Formats("plain", List.of(), path -> 0);
+
     private final AutoCloseable lock;
+    private final PlainFiles files;
     private final Fuse fuse;
     private final PlainLog log;
     private final PlainState state;
     private final PlainSnapshots snapshots;
     private final PlainRegions regions;
     private final Flaw flaw;
+    private boolean finished;
     private boolean closed;
 
     private PlainStorage(
             AutoCloseable lock, PlainFiles files, Fuse fuse, PlainRegions regions, Flaw flaw) {
         this.lock = lock;
         this.fuse = fuse;
-        files.recover();
+        this.files = files;
         this.log = new PlainLog(files, fuse);
         this.state = new PlainState(files, fuse);
         this.snapshots = new PlainSnapshots(files, fuse);
@@ -73,9 +78,7 @@ final class PlainStorage implements Storage {
                     READ_ONLY_DISK_TAKEN_FOR_EMPTY,
                     DIRECTORY_MADE_WITHOUT_PARENT_SYNC ->
                     poorLock(provider, directory);
-            default ->
-                    DataDirectory.open(
-                            directory, new DataDirectory.Formats("plain", List.of(), path -> 0));
+            default -> DataDirectory.openUnchanged(directory, FORMATS);
         };
     }
 
@@ -108,6 +111,31 @@ final class PlainStorage implements Storage {
     }
 
     @Override
+    public void finishOpening() {
+        if (lock instanceof DataDirectory directory) {
+            directory.migrate(FORMATS);
+        }
+        files.recover();
+        finished = true;
+    }
+
+    @Override
+    public void verifyFilesInPlace() {
+        filesOfLog().forEach(files::verifyInPlace);
+        filesOfState().forEach(files::verifyInPlace);
+    }
+
+    @Override
+    public List<Path> filesOfLog() {
+        return List.of(files.path("log"));
+    }
+
+    @Override
+    public List<Path> filesOfState() {
+        return List.of(files.path("state"));
+    }
+
+    @Override
     public LogStore log() {
         return log;
     }
@@ -137,7 +165,7 @@ final class PlainStorage implements Storage {
             return;
         }
         try {
-            if (!fuse.blown()) {
+            if (finished && !fuse.blown()) {
                 state.sync();
             }
         } catch (StorageException.Failed e) {

@@ -11,6 +11,7 @@ import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.StorageOption;
 import org.pdtoolkit.storage.StorageProvider;
+import org.pdtoolkit.storage.support.DataDirectory;
 
 /** The example backend {@code plain}. Thread-safe. */
 public class PlainStorageProvider implements StorageProvider {
@@ -66,11 +67,17 @@ public class PlainStorageProvider implements StorageProvider {
     }
 
     @Override
-    public synchronized Storage open(Path directory, Map<String, String> options) {
+    public Storage open(Path directory, Map<String, String> options) {
+        return DataDirectory.finishOpening(openUnchanged(directory, options));
+    }
+
+    @Override
+    public synchronized Storage openUnchanged(Path directory, Map<String, String> options) {
         if (!options.isEmpty() && flaw != Flaw.UNKNOWN_OPTION_ACCEPTED) {
             throw new StorageException.Incompatible(
                     "storage \"plain\" has no options, got " + options.keySet());
         }
-        return PlainStorage.open(this, directory);
+        Storage storage = PlainStorage.open(this, directory);
+        return flaw == Flaw.CHECK_RECOVERS ? DataDirectory.finishOpening(storage) : storage;
     }
 }
