@@ -2,6 +2,7 @@ package org.pdtoolkit.member;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -58,6 +59,11 @@ final class GroupView implements Consensus {
     @Override
     public boolean reachesQuorum(long id) {
         return !state.isPeerCutOff(id);
+    }
+
+    @Override
+    public Optional<String> storageDamage() {
+        return state.storageDamage();
     }
 
     @Override

@@ -26,21 +26,18 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
 import org.pdtoolkit.kv.group.RaftState;
 import org.pdtoolkit.kv.lease.LeaseIds;
-import org.pdtoolkit.kv.machine.KvLimits;
 import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.member.disk.ConfStateCodec;
 import org.pdtoolkit.member.disk.DiskFullBackoff;
 import org.pdtoolkit.member.disk.RaftLog;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.HistoryFormat;
-import org.pdtoolkit.member.group.MemberCodec;
 import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.group.MembershipRules;
 import org.pdtoolkit.member.loop.ApplyLoop;
 import org.pdtoolkit.member.loop.ConsensusLoop;
 import org.pdtoolkit.member.loop.CorruptionCheck;
 import org.pdtoolkit.member.loop.Environment;
-import org.pdtoolkit.member.loop.FastFailover;
 import org.pdtoolkit.member.loop.HistoryTracker;
 import org.pdtoolkit.member.loop.KvService;
 import org.pdtoolkit.member.loop.LogCompactor;
@@ -68,8 +65,6 @@ import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StartDecision;
 import org.pdtoolkit.member.start.StopMarker;
-import org.pdtoolkit.raft.Peer;
-import org.pdtoolkit.raft.RaftConfig;
 import org.pdtoolkit.raft.RaftNode;
 import org.pdtoolkit.raft.Role;
 import org.pdtoolkit.storage.AppliedState;
@@ -90,10 +85,10 @@ public final class NodeRuntime implements AutoCloseable {
     private static final int HOUSEKEEPING_MILLIS = 100;
     private static final int LEADER_CHECK_MILLIS = 1_000;
     private static final int HISTORY_CHECK_MILLIS = 1_000;
+    private static final int FILE_CHECK_MILLIS = 1_000;
     private static final int QUOTA_CHECK_MILLIS = 500;
     private static final int COMPACTION_CHECK_MILLIS = 1_000;
     private static final int CORRUPT_CHECK_LOOK_MILLIS = 1_000;
-    private static final long UNCOMMITTED_BYTES_MAX = 64 << 20;
 
     private final NodeContext context;
     private final NodeOptions options;
@@ -102,6 +97,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final StartDecision decision;
     private final InheritedPromise inherited;
     private final GroupState state = new GroupState();
+    private final StorageGuard guard;
     private final PeerDirectory directory;
     private final Membership membership;
     private final RaftLog log;
@@ -129,22 +125,27 @@ public final class NodeRuntime implements AutoCloseable {
     private Runnable applyEnd = () -> {};
     private Runnable watchesEnd = () -> {};
     private Runnable corruptionEnd = () -> {};
+    private Runnable guardEnd = () -> {};
+    private volatile Runnable damageListener = () -> {};
 
     private NodeRuntime(
-            NodeOptions options, Storage storage, StartDecision decision, NodeContext context) {
-        this.context = context;
+            NodeOptions options,
+            CheckedStorage checked,
+            Environment environment,
+            Timings timings,
+            Consumer<Throwable> exit) {
         this.options = options;
-        this.storage = storage;
-        this.identity = decision.identity();
-        this.decision = decision;
-
-        Environment environment = context.environment();
+        storage = checked.storage();
+        decision = checked.decision();
+        identity = decision.identity();
+        machine = checked.machine();
         workers = environment.workers();
-        OrderedStore ordered = new MeasuredStore(storage.ordered(), context);
+        guard = new StorageGuard(options.dataDir(), storage, identity, state, exit);
+        checked.ordered().onDamage(guard::onDamage);
+        context = context(environment, timings);
+        OrderedStore ordered = checked.ordered();
         AppliedState applied = StartDecision.repairLog(storage.log(), ordered.applied());
         RuntimeOptions numbers = options.runtime();
-        KvLimits limits = KvLimits.DEFAULT.withResponseBytesMax(numbers.store().answerBytes());
-        machine = new KvMachine(ordered, limits);
         history = new HistoryTracker(context, decision, ordered, machine, state);
         watches = new WatchLoop(context, machine.watches());
         PeerIdentity self = new PeerIdentity(identity.clusterId(), identity.memberId());
@@ -155,7 +156,7 @@ public final class NodeRuntime implements AutoCloseable {
         transport = environment.network(self, callbacks, options);
         log = openLog(applied);
         directory = new PeerDirectory(context, transport, options.advertisePeerUrls());
-        RaftNode raft = raftNode(log, applied.index());
+        RaftNode raft = RaftSetup.create(context, identity.memberId(), log, applied.index());
         snapshots = new SnapshotTransfer(ordered, storage.snapshots(), diskFullBackoff());
         corruption = new CorruptionCheck(context, decision, machine, membership, state);
         apply =
@@ -197,6 +198,17 @@ public final class NodeRuntime implements AutoCloseable {
         prepare(raft, rules, applied);
     }
 
+    private NodeContext context(Environment environment, Timings timings) {
+        long self = identity.memberId();
+        return new NodeContext(
+                options.runtime(),
+                environment,
+                new SplittableRandom(environment.seed() ^ self),
+                LostDataGuard.writing(options.dataDir(), self, guard::onFatal),
+                timings,
+                new RoundTrips(timings.roundTrips()));
+    }
+
     private PeerCallbacks callbacks() {
         long self = identity.memberId();
         return new PeerCallbacks(
@@ -205,7 +217,8 @@ public final class NodeRuntime implements AutoCloseable {
 
     private void prepare(RaftNode raft, MembershipRules rules, AppliedState applied) {
         switch (decision.kind()) {
-            case FOUND -> bootstrap(raft);
+            case FOUND ->
+                    RaftSetup.bootstrap(raft, decision.members(), membership, options.runtime());
             case JOIN ->
                     LOG.info(
                             "joining an existing cluster of {} members", decision.members().size());
@@ -223,6 +236,7 @@ public final class NodeRuntime implements AutoCloseable {
                     identity.memberId(),
                     this::refuseIfReplaced,
                     index -> history.forcedEntry(stored, index));
+            StopMarker.onAbsent(options.dataDir());
             history.load(stored);
             return new RaftLog(stored, applied);
         } catch (RuntimeException e) {
@@ -264,16 +278,6 @@ public final class NodeRuntime implements AutoCloseable {
                 && StoredGroup.isPromotedInLog(stored, storage.log(), identity.memberId());
     }
 
-    private void bootstrap(RaftNode raft) {
-        List<Member> initial = decision.members();
-        raft.bootstrap(
-                initial.stream()
-                        .map(m -> new Peer(m.id(), MemberCodec.encode(m).toArray()))
-                        .toList());
-        membership.seed(initial);
-        advanceFirstElection(raft, initial.size());
-    }
-
     /**
      * Opens the data dir and decides whether to bootstrap, join or restart.
      *
@@ -290,57 +294,13 @@ public final class NodeRuntime implements AutoCloseable {
             ColdStart coldStart,
             Consumer<Throwable> onFatal,
             Environment environment) {
-        // Check before opening, which would create files in a directory that is partly moved.
-        RepairState.requireStartable(options.dataDir());
-        Storage storage = environment.openStorage(options);
+        Timings timings = new Timings();
+        CheckedStorage checked = CheckedStorage.open(options, coldStart, environment, timings);
         try {
-            StartDecision decision = StartDecision.of(options, storage, coldStart);
-            long self = decision.identity().memberId();
-            RemovalShutdown.requireNotRemoved(options, self);
-            LostDataGuard.requireAbsent(options, self);
-            StopMarker.onAbsent(options.dataDir());
-            SplittableRandom random = new SplittableRandom(environment.seed() ^ self);
-            Timings timings = new Timings();
-            NodeContext context =
-                    new NodeContext(
-                            options.runtime(),
-                            environment,
-                            random,
-                            LostDataGuard.writing(options.dataDir(), self, onFatal),
-                            timings,
-                            new RoundTrips(timings.roundTrips()));
-            return new NodeRuntime(options, storage, decision, context);
+            return new NodeRuntime(options, checked, environment, timings, onFatal);
         } catch (RuntimeException e) {
-            storage.close();
+            checked.storage().close();
             throw RepairState.withAdvice(e);
-        }
-    }
-
-    private RaftNode raftNode(RaftLog log, long applied) {
-        RuntimeOptions numbers = options.runtime();
-        return new RaftNode(
-                RaftConfig.builder(identity.memberId(), log)
-                        .electionTicks(numbers.electionTicks())
-                        .heartbeatTicks(numbers.heartbeatTicks())
-                        .preVote(numbers.preVote())
-                        .checkQuorum(true)
-                        .commitByVote(true)
-                        .turnTicks(Math.min(FastFailover.TURN_TICKS, numbers.electionTicks()))
-                        .maxUncommittedBytes(UNCOMMITTED_BYTES_MAX)
-                        .applied(applied)
-                        .random(context.random()::nextInt)
-                        .verify(Boolean.getBoolean("pd.verify"))
-                        .build());
-    }
-
-    /** Shortens the first election timeout, because a new cluster has no leader to wait for. */
-    private void advanceFirstElection(RaftNode raft, int members) {
-        int skipped = options.runtime().electionTicks() - (members == 1 ? 1 : 3);
-        for (int i = 0; i < skipped; i++) {
-            raft.tick();
-        }
-        if (members == 1) {
-            raft.campaign();
         }
     }
 
@@ -376,9 +336,11 @@ public final class NodeRuntime implements AutoCloseable {
                 decision.kind(),
                 state.appliedIndex(),
                 HistoryFormat.describe(history()));
+        guard.start(() -> log.last().index(), this::leaveCluster);
         consensusEnd = workers.start("consensus", consensus);
         applyEnd = workers.start("apply", apply);
         watchesEnd = workers.start("watch", watches);
+        guardEnd = workers.start("storage-guard", guard);
         startTimer();
     }
 
@@ -396,6 +358,7 @@ public final class NodeRuntime implements AutoCloseable {
                         .every(LEADER_CHECK_MILLIS, notice::poll)
                         .every(HISTORY_CHECK_MILLIS, this::checkHistory)
                         .every(LEADER_CHECK_MILLIS, urls::poll)
+                        .every(FILE_CHECK_MILLIS, guard::checkFiles)
                         .every(QUOTA_CHECK_MILLIS, quota::check)
                         .every(LEASE_CHECK_MILLIS, this::revokeExpired)
                         .every(COMPACTION_CHECK_MILLIS, this::compactHistory);
@@ -425,6 +388,16 @@ public final class NodeRuntime implements AutoCloseable {
         apply.offer(kv::stop);
     }
 
+    /** Handles a fatal error of a thread above this member, like those of its own threads. */
+    public void onFatal(Throwable failure) {
+        guard.onFatal(failure);
+    }
+
+    /** Sets the listener that runs when damaged storage makes this member leave the cluster. */
+    public void onStorageDamage(Runnable listener) {
+        damageListener = listener;
+    }
+
     /** Returns the membership API. */
     public MemberChanges members() {
         return members;
@@ -451,7 +424,9 @@ public final class NodeRuntime implements AutoCloseable {
 
     /** Returns whether the consensus, apply and watched threads have made progress in this time. */
     public boolean isAlive(long withinMillis) {
-        return consensus.isAlive(TimeUnit.MILLISECONDS.toNanos(withinMillis));
+        // The service manager must not kill a damaged member, whose memory may hold the only copy.
+        return state.storageDamage().isPresent()
+                || consensus.isAlive(TimeUnit.MILLISECONDS.toNanos(withinMillis));
     }
 
     /** Returns the object on which listeners for disk and peer latencies are registered. */
@@ -590,6 +565,7 @@ public final class NodeRuntime implements AutoCloseable {
         promotion.poll(apply::offer);
         inherited.poll(apply::offer);
         removal.poll();
+        guard.updateMark();
         disconnectRemovedPeers();
     }
 
@@ -645,16 +621,29 @@ public final class NodeRuntime implements AutoCloseable {
     /** Like {@link #close}, but leaves the storage open for the reads that are still running. */
     public void stop() {
         resign();
-        kv.stop();
-        workers.stopTimer();
-        consensus.stop();
-        consensusEnd.run();
+        stopConsensus();
+        guard.stop();
+        guardEnd.run();
         apply.stop();
         applyEnd.run();
         watches.stop();
         watchesEnd.run();
         corruption.stop();
         corruptionEnd.run();
+        transport.close();
+    }
+
+    private void stopConsensus() {
+        kv.stop();
+        workers.stopTimer();
+        consensus.stop();
+        consensusEnd.run();
+    }
+
+    /** Leaves like a process that exits, so that the peers elect another leader at once. */
+    private void leaveCluster() {
+        damageListener.run();
+        stopConsensus();
         transport.close();
     }
 

@@ -278,7 +278,11 @@ final class ClusterWiring implements Wiring {
                                 PlacementWiring.NO_BUILD,
                                 started);
         return List.of(
-                new ClusterEndpoints(placement, info, this::maxReplicas),
+                new ClusterEndpoints(
+                        placement,
+                        info,
+                        this::maxReplicas,
+                        () -> node.runtime().consensus().storageDamage().isPresent()),
                 new FailureEndpoints(placement, new InvalidRecords(cluster), Logging::health));
     }
 

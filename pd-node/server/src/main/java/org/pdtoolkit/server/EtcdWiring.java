@@ -50,6 +50,7 @@ final class EtcdWiring implements Wiring {
     private final EtcdAccess access;
     private final EtcdServices etcd;
     private final HealthChecks checks;
+    private final HealthStatusManager grpcHealth = new HealthStatusManager();
     private final EtcdEndpoints endpoints;
 
     EtcdWiring(NodeContext node) {
@@ -65,6 +66,8 @@ final class EtcdWiring implements Wiring {
                         runtime.kv(),
                         () -> alarmNames(runtime.alarms().local()));
         endpoints = new EtcdEndpoints(checks, node.metrics());
+        // PD's clients ask this service before they send reads or forwarded calls to a member.
+        runtime.onStorageDamage(grpcHealth::enterTerminalState);
     }
 
     /** Returns the service that verifies the tokens and passwords of etcd users. */
@@ -114,7 +117,7 @@ final class EtcdWiring implements Wiring {
     @Override
     public List<BindableService> services() {
         List<BindableService> services = new ArrayList<>(etcd.services());
-        BindableService health = new HealthStatusManager().getHealthService();
+        BindableService health = grpcHealth.getHealthService();
         services.add(() -> ServerInterceptors.intercept(health, new WaitingCalls()));
         return services;
     }

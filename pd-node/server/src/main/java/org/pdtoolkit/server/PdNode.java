@@ -118,7 +118,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
             coldStarts.resolveEarly();
         }
         NodeRuntime runtime = NodeRuntime.open(options, coldStarts, onFatal);
-        NodeThreads threads = NodeThreads.start(onFatal);
+        NodeThreads threads = NodeThreads.start(runtime::onFatal);
         try {
             EtcdLayout.mark(config.dataDir());
             MetricRegistry metrics = new MetricRegistry();
@@ -230,6 +230,9 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
     @Override
     public String state() {
         Consensus group = runtime.consensus();
+        if (group.storageDamage().isPresent()) {
+            return "left the cluster: " + group.storageDamage().get();
+        }
         if (group.leading()) {
             return "leader";
         }

@@ -1,18 +1,23 @@
 package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.placement.RecoveryPlan;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.support.Directories;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
@@ -66,6 +71,18 @@ class ForcedMarginsTest {
                 later + " after " + forced);
         assertTrue(later.millis() > forced.millis(), later + " after " + forced);
         assertEquals(forced.keyspaceId(), later.keyspaceId());
+    }
+
+    @Test
+    void addsTheMarginsToAStateWhoseLogIsLost() throws IOException {
+        Issued before = startAndAllocate();
+        Directories.deleteAll(data.resolve("log"));
+        assertThrows(StorageException.Corrupt.class, this::startAndAllocate);
+
+        Issued forced = startAndAllocate(FORCE);
+
+        assertTrue(forced.id() > before.id() + IDS, forced + " after " + before);
+        assertTrue(forced.millis() > before.millis() + MARGIN_MILLIS, forced + " after " + before);
     }
 
     /** Returns the last allocated keyspace id. Stores one first, as a bootstrap would. */

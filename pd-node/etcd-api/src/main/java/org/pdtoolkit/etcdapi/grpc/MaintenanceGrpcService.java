@@ -86,6 +86,9 @@ final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
         if (leader == 0) {
             response.addErrors(ErrorCatalogue.ETCD_NO_LEADER.text());
         }
+        backend.consensus()
+                .storageDamage()
+                .ifPresent(cause -> response.addErrors("storage damaged: " + cause));
         for (Alarm alarm : progress.alarms()) {
             response.addErrors(
                     "memberID:"

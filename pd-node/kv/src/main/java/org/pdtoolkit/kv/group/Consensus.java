@@ -1,6 +1,7 @@
 package org.pdtoolkit.kv.group;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -9,6 +10,12 @@ import java.util.function.Supplier;
  * any thread and never block.
  */
 public interface Consensus {
+    /** The next step for a running member with {@link #storageDamage}. */
+    String STORAGE_DAMAGE_ADVICE =
+            "If the other members have a quorum, stop this one and run 'pd-node storage repair'."
+                    + " Otherwise its memory may hold the only copy: run 'pdctl snapshot save"
+                    + " --allow-stale FILE' before any restart, and then 'pdctl recover'";
+
     /** Returns the id of this member. */
     long memberId();
 
@@ -64,6 +71,14 @@ public interface Consensus {
      */
     default History history() {
         return History.NONE;
+    }
+
+    /**
+     * Returns the file and the damage that have made this member leave the cluster, if any. Until
+     * it exits, it then has no leader and serves only local reads.
+     */
+    default Optional<String> storageDamage() {
+        return Optional.empty();
     }
 
     /** Returns the members in id order. */

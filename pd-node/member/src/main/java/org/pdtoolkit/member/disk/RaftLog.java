@@ -163,7 +163,13 @@ public final class RaftLog implements RaftStorage {
         if (!state.isEmpty()) {
             written = state;
         }
-        store.reset(index, term, stored());
+        // The entries after the snapshot are not on the disk yet, so they must not count as
+        // committed.
+        store.reset(
+                index,
+                term,
+                new org.pdtoolkit.storage.HardState(
+                        written.term(), written.vote(), Math.min(written.commit(), index)));
         last = new Position(term, index);
         snapshotIndex = index;
     }

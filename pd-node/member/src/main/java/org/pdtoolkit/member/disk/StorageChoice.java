@@ -45,6 +45,11 @@ public record StorageChoice(String backend, Map<String, String> options) {
         return provider().open(directory, options);
     }
 
+    /** Like {@link #open}, but see {@link StorageProvider#openUnchanged}. */
+    public Storage openUnchanged(Path directory) {
+        return provider().openUnchanged(directory, options);
+    }
+
     /**
      * Opens an empty storage in a temporary directory under {@code parent}, and deletes it again.
      * Only the backend can validate its options. Throws what {@link #open} throws.

@@ -2,6 +2,7 @@ package org.pdtoolkit.member.group;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -40,6 +41,7 @@ public final class GroupState {
     private volatile Supplier<List<Member>> successors = List::of;
     private volatile long retainedLease;
     private volatile long leaderChanges;
+    private volatile String storageDamage;
     private volatile long committedIndex;
     private volatile long appliedIndex;
     private volatile long appliedTerm;
@@ -55,6 +57,9 @@ public final class GroupState {
 
     /** Publishes the current leader, role and term. Called only on the consensus thread. */
     public synchronized void softState(SoftState now, long nowNanos) {
+        if (storageDamage != null) {
+            return;
+        }
         if (now.role() != Role.LEADER || now.term() != softState.term()) {
             // The role or term has changed, so clear the deadline until which this member may serve
             // as leader. The quorum acknowledgement behind that deadline is valid only in its own
@@ -129,7 +134,7 @@ public final class GroupState {
 
     /** Opens or closes the fence. Called only on the consensus thread. */
     public synchronized void quorumDeadlineNanos(long deadline) {
-        quorumDeadlineNanos = deadline;
+        quorumDeadlineNanos = storageDamage == null ? deadline : Long.MIN_VALUE;
     }
 
     /** Moves the quorum deadline forward, unless the fence was closed or {@code term} has ended. */
@@ -269,5 +274,24 @@ public final class GroupState {
     public void applied(long index, long term) {
         appliedTerm = term;
         appliedIndex = index;
+    }
+
+    /** Returns why this member has left the cluster, if its storage is damaged. */
+    public Optional<String> storageDamage() {
+        return Optional.ofNullable(storageDamage);
+    }
+
+    /**
+     * Makes this member a follower without a leader for good, whatever the consensus thread still
+     * reports. Returns false if damage was already recorded.
+     */
+    public synchronized boolean storageDamage(String cause) {
+        if (storageDamage != null) {
+            return false;
+        }
+        quorumDeadlineNanos = Long.MIN_VALUE;
+        softState = new SoftState(0, Role.FOLLOWER, softState.term());
+        storageDamage = cause;
+        return true;
     }
 }

@@ -210,6 +210,14 @@ public final class ApplyLoop implements Worker {
                 });
     }
 
+    /**
+     * Returns whether the cluster has no other member, and all committed entries are applied. Reads
+     * are then linearizable without Raft, which lets a backup save the only copy.
+     */
+    boolean holdsEveryWrite() {
+        return state.appliedIndex() >= state.committedIndex() && membership.members().size() == 1;
+    }
+
     /** Returns the number of local proposals that are waiting to be applied. */
     int pendingProposals() {
         return pending.size();

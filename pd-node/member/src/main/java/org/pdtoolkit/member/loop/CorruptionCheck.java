@@ -233,8 +233,8 @@ public final class CorruptionCheck implements Worker {
                             + " compacted: revision={}",
                     question.revision());
         } catch (StorageException e) {
-            // Only log the read error. A client request that reads the same data will stop the
-            // node.
+            // The store has reported damage to the storage guard, and an I/O error fails the next
+            // write.
             LOG.error("corruption check failed to read the store: {}", e.getMessage());
         }
     }

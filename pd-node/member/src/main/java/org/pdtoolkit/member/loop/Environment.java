@@ -23,7 +23,10 @@ public interface Environment {
     /** Returns the seed for all randomness in this run. */
     long seed();
 
-    /** Opens the data directory with the backend given by {@link NodeOptions#storage}. */
+    /**
+     * Opens the data directory with the backend of {@link NodeOptions#storage}, and changes
+     * nothing.
+     */
     Storage openStorage(NodeOptions options);
 
     PeerNetwork network(PeerIdentity self, PeerHandler handler, NodeOptions options);
@@ -52,7 +55,7 @@ public interface Environment {
 
             @Override
             public Storage openStorage(NodeOptions options) {
-                return options.storage().open(options.dataDir());
+                return options.storage().openUnchanged(options.dataDir());
             }
 
             @Override

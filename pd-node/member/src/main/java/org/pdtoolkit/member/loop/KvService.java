@@ -255,6 +255,9 @@ public final class KvService implements EtcdKv {
 
     @Override
     public CompletableFuture<Void> barrier() {
+        if (state.storageDamage().isPresent() && apply.holdsEveryWrite()) {
+            return CompletableFuture.completedFuture(null);
+        }
         CompletableFuture<Void> barrier = consensus.readBarrier();
         watchDeadline(barrier);
         return barrier;
@@ -367,6 +370,10 @@ public final class KvService implements EtcdKv {
     }
 
     private Proposal send(long request, Proposal proposal) {
+        if (state.storageDamage().isPresent()) {
+            proposal.completeExceptionally(new KvException(KvError.STOPPED));
+            return proposal;
+        }
         apply.await(request, proposal);
         deadlines.watch(proposal, () -> timeoutError(proposal));
         consensus.propose(proposal);

@@ -46,7 +46,7 @@ public record ClusterIdentity(long clusterId, long memberId) {
     /**
      * Returns the first eight bytes of the SHA-1 of the member ids, ascending, eight bytes each.
      */
-    static long clusterId(List<Member> members) {
+    public static long clusterId(List<Member> members) {
         ByteBuffer ids = ByteBuffer.allocate(members.size() * Long.BYTES);
         members.stream().map(Member::id).sorted(Long::compareUnsigned).forEach(ids::putLong);
         return head(sha1(ids.array()));

@@ -55,6 +55,20 @@ public final class ForcedCluster {
 
     private ForcedCluster() {}
 
+    /** Returns a sentence to append to a refusal if force-new-cluster is set but ignored. */
+    public static String whyIgnored(NodeOptions options) {
+        return options.forceNewCluster() && !isDue(options)
+                ? ". force-new-cluster is ignored while "
+                        + options.dataDir().resolve(MARKER)
+                        + " exists"
+                : "";
+    }
+
+    /** Returns whether force-new-cluster is set and has not been applied yet. */
+    public static boolean isDue(NodeOptions options) {
+        return options.forceNewCluster() && !Files.exists(options.dataDir().resolve(MARKER));
+    }
+
     /**
      * Removes the other members if force-new-cluster is set and has not been applied yet. Call at
      * every start.
@@ -91,6 +105,7 @@ public final class ForcedCluster {
                 // joined yet.
                 DurableFiles.createDirectories(options.dataDir());
                 removeOthers(log, applied, self, check, historyEntry);
+                LostDataGuard.accept(options.dataDir());
                 DurableFiles.replace(marker, MARKER_TEXT.getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {

@@ -1,7 +1,6 @@
 package org.pdtoolkit.member.start;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -32,25 +31,27 @@ public final class LostDataGuard {
     }
 
     /**
-     * Call at every start. Force-new-cluster deletes the marker, because it accepts lost writes.
+     * Call at every start. Passes if force-new-cluster is due, because that accepts lost writes.
      *
      * @throws NodeStartException if an earlier run of this member has written the marker
      */
     public static void requireAbsent(NodeOptions options, long memberId) {
-        Path file = StopMarker.LOST_DATA.in(options.dataDir());
         Optional<String> reason = StopMarker.LOST_DATA.read(options.dataDir(), memberId);
         if (reason.isEmpty()) {
             return;
         }
-        if (!options.forceNewCluster()) {
+        if (!ForcedCluster.isDue(options)) {
             throw new NodeStartException(
-                    reason.get() + ". If this is the last copy, run 'pdctl recover'");
+                    reason.get()
+                            + ". If this is the last copy, run 'pdctl recover'"
+                            + ForcedCluster.whyIgnored(options));
         }
-        try {
-            Files.delete(file);
-            DurableFiles.syncDirectory(options.dataDir());
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + file, e);
+    }
+
+    /** Deletes the marker, once the log has the entries of force-new-cluster. */
+    static void accept(Path dataDir) throws IOException {
+        if (Files.deleteIfExists(StopMarker.LOST_DATA.in(dataDir))) {
+            DurableFiles.syncDirectory(dataDir);
         }
     }
 }

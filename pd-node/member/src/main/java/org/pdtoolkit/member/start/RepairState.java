@@ -6,8 +6,12 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Properties;
 import org.pdtoolkit.kv.group.Member;
@@ -72,6 +76,19 @@ public record RepairState(
             return advised;
         }
         return failure;
+    }
+
+    /** Returns the first sentence of an error about damage. The rest is its advice. */
+    public static String withoutAdvice(RuntimeException damage) {
+        return String.valueOf(damage.getMessage()).split("\\. [A-Z]", 2)[0];
+    }
+
+    /** Returns the name of a new subdirectory for old data. */
+    public static String setAsideName(Instant now) {
+        return SET_ASIDE
+                + DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT)
+                        .withZone(ZoneOffset.UTC)
+                        .format(now);
     }
 
     /**

@@ -119,20 +119,9 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
     /**
      * Repairs the log after a crash between installing a snapshot and resetting the log. The store
      * is then ahead of the log or conflicts with its uncommitted entries, and the store takes
-     * precedence.
-     *
-     * @throws NodeStartException if entries are missing between the applied index and the log
+     * precedence. Call only after {@code StorageCheck} has ruled out a lost log.
      */
     public static AppliedState repairLog(LogStore log, AppliedState applied) {
-        if (applied.index() < log.firstIndex() - 1) {
-            throw new NodeStartException(
-                    "the data dir's key-value store has applied entries up to index "
-                            + applied.index()
-                            + " but its Raft log begins at "
-                            + log.firstIndex()
-                            + ": some files are missing or out of date. "
-                            + RepairState.ADVICE);
-        }
         if (applied.index() > log.lastIndex() || log.term(applied.index()) != applied.term()) {
             HardState hard = log.hardState();
             long term = Math.max(hard.term(), applied.term());

@@ -1,8 +1,6 @@
 package org.pdtoolkit.member.start;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -74,13 +72,10 @@ class RepairLogTest {
     }
 
     @Test
-    void aLogThatBeginsBehindTheStoreIsRefused() {
+    void aLogThatBeginsRightAfterTheStoreStays() {
         log.compact(2);
         StartDecision.repairLog(log, applied(2, 1));
-        NodeStartException refusal =
-                assertThrows(
-                        NodeStartException.class,
-                        () -> StartDecision.repairLog(log, applied(1, 1)));
-        assertTrue(refusal.getMessage().contains("begins at 3"), refusal.getMessage());
+        assertEquals(3, log.firstIndex());
+        assertEquals(3, log.lastIndex());
     }
 }

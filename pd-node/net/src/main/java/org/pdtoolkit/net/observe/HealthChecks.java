@@ -67,7 +67,11 @@ public final class HealthChecks {
     public CompletionStage<Optional<String>> failureOf(Check check) {
         return switch (check) {
             case DATA_CORRUPTION ->
-                    done(alarms.get().contains(CORRUPT), "alarm activated: " + CORRUPT);
+                    unlessDamaged(
+                            () ->
+                                    done(
+                                            alarms.get().contains(CORRUPT),
+                                            "alarm activated: " + CORRUPT));
             case SERIALIZABLE_READ -> read(PROBE.asSerializable());
             case LINEARIZABLE_READ -> read(PROBE);
             case NON_LEARNER -> done(consensus.isLearner(), "not supported for learner");
@@ -88,7 +92,9 @@ public final class HealthChecks {
                 return done(true, "ALARM " + alarm);
             }
         }
-        return serializable ? rangeFailure(PROBE.asSerializable()) : quorumFailure();
+        return serializable
+                ? unlessDamaged(() -> rangeFailure(PROBE.asSerializable()))
+                : quorumFailure();
     }
 
     /**
@@ -96,7 +102,26 @@ public final class HealthChecks {
      * leader.
      */
     public CompletionStage<Optional<String>> quorumFailure() {
-        return consensus.leaderId() == 0 ? done(true, "RAFT NO LEADER") : rangeFailure(PROBE);
+        return unlessDamaged(
+                () ->
+                        consensus.leaderId() == 0
+                                ? done(true, "RAFT NO LEADER")
+                                : rangeFailure(PROBE));
+    }
+
+    private CompletionStage<Optional<String>> unlessDamaged(
+            Supplier<CompletionStage<Optional<String>>> check) {
+        return consensus
+                .storageDamage()
+                .map(
+                        cause ->
+                                done(
+                                        true,
+                                        "STORAGE DAMAGED: "
+                                                + cause
+                                                + ". "
+                                                + Consensus.STORAGE_DAMAGE_ADVICE))
+                .orElseGet(check);
     }
 
     private CompletionStage<Optional<String>> rangeFailure(Op.Range probe) {

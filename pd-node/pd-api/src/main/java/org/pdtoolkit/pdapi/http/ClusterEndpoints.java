@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.pdtoolkit.net.port.HttpCall;
@@ -26,6 +27,9 @@ public final class ClusterEndpoints implements HttpEndpoints {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     private static final String NEVER = "0001-01-01T00:00:00Z";
 
+    /** The header of a ping response from a member that runs, but must not count as healthy. */
+    static final String STORAGE_DAMAGED = "PD-Storage-Damaged";
+
     /** RFC 3339, without trailing zeros in the fraction. */
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder()
@@ -38,13 +42,20 @@ public final class ClusterEndpoints implements HttpEndpoints {
     private final PdCluster cluster;
     private final Supplier<NodeInfo> node;
     private final IntSupplier maxReplicas;
+    private final BooleanSupplier damaged;
 
     /**
      * Creates the endpoints.
      *
      * @param maxReplicas returns {@code replication.max-replicas}
+     * @param damaged returns whether this member has left the cluster because of damaged storage
      */
-    public ClusterEndpoints(PdCluster cluster, Supplier<NodeInfo> node, IntSupplier maxReplicas) {
+    public ClusterEndpoints(
+            PdCluster cluster,
+            Supplier<NodeInfo> node,
+            IntSupplier maxReplicas,
+            BooleanSupplier damaged) {
+        this.damaged = damaged;
         this.cluster = cluster;
         this.node = node;
         this.maxReplicas = maxReplicas;
@@ -54,7 +65,9 @@ public final class ClusterEndpoints implements HttpEndpoints {
     public void addTo(Router router) {
         HttpReply here =
                 HttpReply.empty(200).with(PdApi.MEMBER_NAME, PdApi.headerValue(node.get().name()));
-        HttpEndpoint ping = (call, variables) -> done(here);
+        HttpEndpoint ping =
+                (call, variables) ->
+                        done(damaged.getAsBoolean() ? here.with(STORAGE_DAMAGED, "true") : here);
         router.add("GET", PdApi.V1 + "/cluster", this::cluster)
                 .add(Router.ANY, PdApi.V1 + "/cluster/status", this::clusterStatus)
                 .add("GET", PdApi.V1 + "/version", this::version)

@@ -67,6 +67,9 @@ public final class IdentityEndpoints implements HttpEndpoints {
         write(json, "peer_urls", self.peerUrls());
         write(json, "stored_peer_urls", stored);
         write(json, "client_urls", self.clientUrls());
+        if (consensus.storageDamage().isPresent()) {
+            json.writeStringField("storage_damage", consensus.storageDamage().get());
+        }
         json.writeArrayFieldStart("refused_peers");
         for (RefusedPeer peer : self.refusedPeers()) {
             json.writeStartObject();

@@ -47,9 +47,9 @@ public final class MemberClient {
     }
 
     /**
-     * Returns whether the named member responds to a ping at this client URL. The name in the
-     * response is compared, because two members may advertise the same URL; older versions send no
-     * name. The future never fails.
+     * Returns whether the named member responds to a ping at this client URL, and reports no
+     * damage. The name in the response is compared, because two members may advertise the same URL;
+     * older versions send no name. The future never fails.
      */
     public CompletableFuture<Boolean> ping(String name, String clientUrl) {
         CompletableFuture<HttpResponse<Void>> exchange;
@@ -73,6 +73,9 @@ public final class MemberClient {
                         (response, failure) ->
                                 failure == null
                                         && response.statusCode() == 200
+                                        && response.headers()
+                                                .firstValue(ClusterEndpoints.STORAGE_DAMAGED)
+                                                .isEmpty()
                                         && response.headers()
                                                 .firstValue(PdApi.MEMBER_NAME)
                                                 .map(PdApi.headerValue(name)::equals)

@@ -105,7 +105,7 @@ public final class ScriptedCluster implements AutoCloseable {
                                 client),
                         new ElectionEndpoints(node.placement),
                         new AllocatorEndpoints(node.placement),
-                        new ClusterEndpoints(node.placement, () -> info, () -> 3)),
+                        new ClusterEndpoints(node.placement, () -> info, () -> 3, () -> false)),
                 call -> CompletableFuture.completedFuture(HttpReply.empty(418)),
                 Optional.of(new PdApi(node.placement, new WriteDrain(), client, name, 0, timer)));
     }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.tests.sim;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,26 @@ final class Forwarding {
         @Override
         public SnapshotStore snapshots() {
             return whole.snapshots();
+        }
+
+        @Override
+        public void finishOpening() {
+            whole.finishOpening();
+        }
+
+        @Override
+        public void verifyFilesInPlace() {
+            whole.verifyFilesInPlace();
+        }
+
+        @Override
+        public List<Path> filesOfLog() {
+            return whole.filesOfLog();
+        }
+
+        @Override
+        public List<Path> filesOfState() {
+            return whole.filesOfState();
         }
 
         @Override

@@ -602,8 +602,13 @@ final class Node {
         @Override
         public Storage openStorage(NodeOptions node) {
             StorageChoice choice = node.storage();
-            Storage opened = options.provider().open(node.dataDir(), choice.options());
-            return ObservedStorage.of(Node.this, options.mutation().storage(opened), observer);
+            Storage opened = options.provider().openUnchanged(node.dataDir(), choice.options());
+            try {
+                return ObservedStorage.of(Node.this, options.mutation().storage(opened), observer);
+            } catch (StorageException.Corrupt e) {
+                opened.close();
+                throw e;
+            }
         }
 
         @Override

@@ -10,6 +10,7 @@ import org.pdtoolkit.cluster.history.FileHistory;
 import org.pdtoolkit.cluster.region.LegacyHotRegionFiles;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
+import org.pdtoolkit.member.start.CommitMark;
 import org.pdtoolkit.member.start.ForcedCluster;
 import org.pdtoolkit.member.start.PromiseFile;
 import org.pdtoolkit.member.start.RepairState;
@@ -46,6 +47,8 @@ final class ConvertCommand extends ProgressCommand {
 
     @Mixin private NewStorageOptions made;
 
+    @Mixin private DamageOption damage;
+
     @Option(
             names = {"-o", "--output"},
             paramLabel = "NEWDIR",
@@ -64,7 +67,7 @@ final class ConvertCommand extends ProgressCommand {
             throw usageError("the new data directory must not be inside " + directory);
         }
         Progress progress = progress();
-        try (SourceDirectory source = SourceDirectory.open(directory);
+        try (SourceDirectory source = damage.open(directory);
                 NewDirectory target = NewDirectory.begin(output, made.choice())) {
             target.requireFeatures(StorageFormat.requiredFeatures(directory));
             String digest =
@@ -77,10 +80,11 @@ final class ConvertCommand extends ProgressCommand {
                                                 ContentSink.all(sink, encoder, progress)));
                                 return encoder.sha256();
                             });
-            // Copy the files that record force-new-cluster, the promise, a removal and a repair.
+            // Copy the files that the node keeps beside the data of its backend.
             for (String name :
                     List.of(
                             ForcedCluster.MARKER,
+                            CommitMark.NAME,
                             PromiseFile.NAME,
                             StopMarker.REMOVED.fileName(),
                             StopMarker.OUTLIVED_FILE,

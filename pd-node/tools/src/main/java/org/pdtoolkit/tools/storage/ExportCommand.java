@@ -13,6 +13,7 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.tools.sql.DatabaseFile;
 import org.pdtoolkit.tools.sql.SqlExport;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -65,6 +66,8 @@ final class ExportCommand extends ProgressCommand {
                             + " Its name gets the suffix .mv.db if FILE lacks it. Default: stream.")
     private Format format;
 
+    @Mixin private DamageOption damage;
+
     @Override
     public Integer call() throws IOException {
         Progress progress = progress();
@@ -72,7 +75,7 @@ final class ExportCommand extends ProgressCommand {
             exportDatabase(progress);
             return ExitCode.OK.number();
         }
-        try (SourceDirectory source = SourceDirectory.open(directory)) {
+        try (SourceDirectory source = damage.open(directory)) {
             if (Files.exists(StopMarker.REMOVED.in(directory))) {
                 streams()
                         .err()
@@ -104,7 +107,7 @@ final class ExportCommand extends ProgressCommand {
 
     private void exportDatabase(Progress progress) throws IOException {
         Path file = databasePath();
-        try (SourceDirectory source = SourceDirectory.open(directory);
+        try (SourceDirectory source = damage.open(directory);
                 SqlExport database = new SqlExport(file)) {
             requireOutside(file.toAbsolutePath().getParent().toRealPath().resolve("file"));
             database.open();

@@ -2,6 +2,7 @@ package org.pdtoolkit.tools.storage;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.pdtoolkit.member.StorageCheck;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -14,7 +15,8 @@ import picocli.CommandLine.Parameters;
         name = "inspect",
         description =
                 "Shows the backend, identity, hard state, log, applied state, members,"
-                        + " sizes, regions and snapshot of a data directory.",
+                        + " sizes, regions and snapshot of a data directory. Fails"
+                        + " afterwards if it is damaged.",
         footer = "Example: pd-node storage inspect /var/lib/pd-node/pd1 --format json")
 final class InspectCommand extends OfflineCommand {
     @Parameters(paramLabel = "DIR", description = "Data directory of a stopped node.")
@@ -24,10 +26,16 @@ final class InspectCommand extends OfflineCommand {
 
     @Override
     public Integer call() throws IOException {
-        try (SourceDirectory source = SourceDirectory.open(directory)) {
-            InspectionFormatter seen = new InspectionFormatter(Inspection.of(source));
-            streams().out().print(format.json() ? seen.json() : seen.table());
-            streams().out().flush();
+        try (SourceDirectory source = SourceDirectory.openUnchecked(directory)) {
+            StorageCheck check = source.check();
+            try {
+                InspectionFormatter seen = new InspectionFormatter(Inspection.of(source));
+                streams().out().print(format.json() ? seen.json() : seen.table());
+                streams().out().flush();
+            } finally {
+                // The verdict explains a failure to show the directory.
+                check.requireIntact();
+            }
         }
         return ExitCode.OK.number();
     }

@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.pdtoolkit.config.ConfigLoader;
@@ -31,9 +28,6 @@ import org.pdtoolkit.storage.support.DataDirectory;
  * added.
  */
 final class MemberRepair {
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT)
-                    .withZone(ZoneOffset.UTC);
 
     private final RepairDirectory data;
     private final RepairTarget client;
@@ -112,8 +106,7 @@ final class MemberRepair {
                                         RepairState.Phase.REMOVING,
                                         voter,
                                         data.backend(),
-                                        data.unusedName(
-                                                RepairState.SET_ASIDE + TIME.format(Instant.now())),
+                                        data.unusedName(RepairState.setAsideName(Instant.now())),
                                         Optional.empty()));
         if (old.isPresent()) {
             if (data.isUntouched()) {

@@ -16,7 +16,6 @@ import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.StoredGroup;
-import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.ColdStart;
@@ -125,11 +124,11 @@ final class RepairDirectory {
         if (!Files.exists(path) || (Files.isDirectory(path) && dataEntries().isEmpty())) {
             return Condition.empty();
         }
-        try (SourceDirectory source = SourceDirectory.open(path)) {
+        try (SourceDirectory source = SourceDirectory.openUnchecked(path)) {
             boolean joining = state.flatMap(RepairState::joining).isPresent();
-            return verify(source.storage(), joining, progress);
+            return verify(source, joining, progress);
         } catch (StorageException.Corrupt e) {
-            return Condition.unusable(withoutAdvice(e));
+            return Condition.unusable(RepairState.withoutAdvice(e));
         } catch (StorageException.Failed e) {
             // A wrong permission is not damage, even with --force.
             if (FileAccess.explain(e).isPresent()) {
@@ -150,8 +149,9 @@ final class RepairDirectory {
         }
     }
 
-    private static Condition verify(Storage storage, boolean joining, Progress progress)
+    private static Condition verify(SourceDirectory source, boolean joining, Progress progress)
             throws IOException {
+        Storage storage = source.storage();
         Optional<ClusterIdentity> identity = Optional.empty();
         List<Member> members = List.of();
         History history = History.NONE;
@@ -174,23 +174,16 @@ final class RepairDirectory {
                                     && !StoredGroup.isPromotedInLog(view, storage.log(), id);
                 }
             }
-            Verification verification = new Verification();
-            ContentSource.read(storage, ContentSink.all(verification, progress));
-            verification.finish(storage);
-            problem = verification.problems().stream().findFirst();
+            ContentSource.read(storage, progress);
+            problem = source.check().problems().stream().findFirst();
         } catch (StorageException.Corrupt | IllegalArgumentException e) {
-            problem = Optional.of(withoutAdvice(e));
+            problem = Optional.of(RepairState.withoutAdvice(e));
         }
         boolean hasData = problem.isPresent() || storage.log().lastIndex() > 0;
         if (!hasData && !joining) {
             problem = Optional.of(NO_DATA);
         }
         return new Condition(problem, identity, members, history, hasData, wasLearner);
-    }
-
-    /** Returns the first sentence of the message. The rest would advise running this command. */
-    private static String withoutAdvice(RuntimeException damage) {
-        return String.valueOf(damage.getMessage()).split("\\. [A-Z]", 2)[0];
     }
 
     /** Refuses to run as root for another user, who could not open the new files. */

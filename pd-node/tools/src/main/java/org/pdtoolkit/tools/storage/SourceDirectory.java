@@ -5,36 +5,53 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.pdtoolkit.member.StorageCheck;
 import org.pdtoolkit.member.disk.StorageChoice;
+import org.pdtoolkit.member.start.CommitMark;
 import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.member.start.RequiredFeature;
 import org.pdtoolkit.storage.Storage;
+import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.storage.support.StorageFormat;
 
 /**
- * The opened data directory of a stopped node. Opening locks the directory and, like a node start,
- * may run crash recovery and upgrade an older disk format. Nothing else is written.
+ * The opened data directory of a stopped node. Opening locks the directory and changes no file.
  *
  * @param format the contents of the {@code FORMAT} file; empty for an old directory that has none
  */
 record SourceDirectory(Path path, String backend, Optional<StorageFormat> format, Storage storage)
         implements AutoCloseable {
-    /**
-     * The backend assumed for a directory without a {@code FORMAT} file. Only the file backend has
-     * ever created directories without that file.
-     */
-    private static final String UNMARKED_BACKEND = "file";
+    /** Any backend can report that an emptied directory has lost its log. */
+    private static final String DEFAULT_BACKEND = "file";
 
     /**
-     * Opens an existing data directory.
+     * Opens an existing data directory, if a node could start on it.
      *
      * @throws OfflineException if the path is not a data directory; nothing is created in that case
+     * @throws StorageException.Corrupt if {@link StorageCheck} refuses the directory
      */
     static SourceDirectory open(Path path) throws IOException {
+        SourceDirectory source = openUnchecked(path);
+        try {
+            source.check().requireIntact();
+            return source;
+        } catch (RuntimeException e) {
+            source.close();
+            throw e;
+        }
+    }
+
+    /** Like {@link #open}, for a caller that runs the {@link #check} itself or can do without. */
+    static SourceDirectory openUnchecked(Path path) throws IOException {
         String backend = backendOf(path);
-        Storage storage = StorageChoice.of(backend).open(path);
-        return new SourceDirectory(path, backend, StorageFormat.of(path), storage);
+        Optional<StorageFormat> format = StorageFormat.of(path);
+        return new SourceDirectory(
+                path, backend, format, StorageChoice.of(backend).openUnchanged(path));
+    }
+
+    StorageCheck check() {
+        return StorageCheck.of(path, storage);
     }
 
     /**
@@ -54,15 +71,10 @@ record SourceDirectory(Path path, String backend, Optional<StorageFormat> format
                             + ": a restore, import or conversion into it has not finished. Run that"
                             + " command again");
         }
-        Optional<StorageFormat> format = StorageFormat.of(path);
-        if (format.isPresent()) {
-            RequiredFeature.requireKnown(path);
-            return format.get().backend();
-        }
-        if (Files.isDirectory(path.resolve("log")) && Files.isDirectory(path.resolve("state"))) {
-            return UNMARKED_BACKEND;
-        }
-        throw none(path, "not a pd-node data directory");
+        RequiredFeature.requireKnown(path);
+        return StorageCheck.backendOf(path)
+                .or(() -> CommitMark.read(path).map(emptied -> DEFAULT_BACKEND))
+                .orElseThrow(() -> none(path, "not a pd-node data directory"));
     }
 
     private static OfflineException none(Path path, String problem) {

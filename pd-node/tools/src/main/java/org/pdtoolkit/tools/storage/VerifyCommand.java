@@ -1,10 +1,12 @@
 package org.pdtoolkit.tools.storage;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import org.pdtoolkit.member.StorageCheck;
 import org.pdtoolkit.member.content.ContentEncoder;
 import org.pdtoolkit.member.content.ContentSink;
-import org.pdtoolkit.member.start.RepairState;
+import org.pdtoolkit.member.start.StopMarker;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -15,8 +17,9 @@ import picocli.CommandLine.Parameters;
         name = "verify",
         description = {
             "Reads the whole data directory, scanning the key-value pairs in both"
-                    + " directions. Checks that the log, state and snapshot are consistent and"
-                    + " that a node could load them.",
+                    + " directions. Checks that the log, state and snapshot are"
+                    + " consistent, exactly as a"
+                    + " start does. Changes no file.",
             "Prints a digest of the content. Data directories with equal digests have"
                     + " equal content, regardless of their backends."
         },
@@ -27,24 +30,23 @@ final class VerifyCommand extends ProgressCommand {
 
     @Override
     public Integer call() throws IOException {
-        Verification verification = new Verification();
+
         ContentEncoder digest = new ContentEncoder();
         Progress progress = progress();
-        try (SourceDirectory source = SourceDirectory.open(directory)) {
+        try (SourceDirectory source = SourceDirectory.openUnchecked(directory)) {
+            requireIntact(source.check());
             reportRegionDamage(
-                    ContentSource.read(
-                            source.storage(), ContentSink.all(verification, digest, progress)));
-            verification.finish(source.storage());
+                    ContentSource.read(source.storage(), ContentSink.all(digest, progress)));
+            ScanComparison.require(source);
         }
-        verification.notes().forEach(note -> streams().err().println("note: " + note));
-        if (!verification.problems().isEmpty()) {
-            throw new OfflineException(
-                    ExitCode.DAMAGED,
-                    directory
-                            + ": damaged:\n  "
-                            + String.join("\n  ", verification.problems())
-                            + "\n"
-                            + RepairState.ADVICE);
+        if (Files.exists(StopMarker.LOST_DATA.in(directory))) {
+            streams()
+                    .err()
+                    .println(
+                            "note: the files are intact, but "
+                                    + StopMarker.LOST_DATA.in(directory)
+                                    + " records a loss of entries, which keeps the member"
+                                    + " from starting");
         }
         streams()
                 .out()
@@ -55,5 +57,10 @@ final class VerifyCommand extends ProgressCommand {
                                 + ", digest "
                                 + digest.sha256());
         return ExitCode.OK.number();
+    }
+
+    private void requireIntact(StorageCheck check) {
+        check.notes().forEach(note -> streams().err().println("note: " + note));
+        check.requireIntact();
     }
 }

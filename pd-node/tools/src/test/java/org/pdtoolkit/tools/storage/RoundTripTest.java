@@ -46,6 +46,9 @@ class RoundTripTest {
     private static final int STEPS = 120;
     private static final Bytes IDENTITY = Bytes.utf8("cluster 42 member 1");
 
+    /** The contents are arbitrary bytes, on which no node would start. */
+    private static final String ANY_CONTENT = "--allow-damaged";
+
     @TempDir private Path folder;
 
     private static Stream<Arguments> cases() {
@@ -161,11 +164,11 @@ class RoundTripTest {
         Map<Long, Bytes> regions = Tool.regions(from, original);
         Path file = folder.resolve("export");
 
-        String exported = Tool.runOk("export", original, "--output", file).digest();
+        String exported = Tool.runOk("export", original, ANY_CONTENT, "--output", file).digest();
         Path imported = folder.resolve("imported");
         String digest = Tool.runOk("import", file, "--data-dir", imported, "--to", to).digest();
         Path converted = folder.resolve("converted");
-        Tool.runOk("convert", original, "--to", to, "--output", converted);
+        Tool.runOk("convert", original, ANY_CONTENT, "--to", to, "--output", converted);
 
         assertEquals(exported, digest);
         assertEquals(before, Tool.picture(to, imported));
@@ -175,7 +178,7 @@ class RoundTripTest {
         assertEquals(before, Tool.picture(from, original), "the original has changed");
         assertArrayEquals(
                 Files.readAllBytes(file),
-                Tool.runOk("export", converted, "--output", "-").data(),
+                Tool.runOk("export", converted, ANY_CONTENT, "--output", "-").data(),
                 "equal content gives equal bytes");
         assertEquals(
                 List.of("converted", "export", "imported", "original"), names(folder), "left over");
@@ -185,7 +188,7 @@ class RoundTripTest {
     void anImportFromAPipeIsTheSame() {
         Path original = folder.resolve("original");
         Picture before = Tool.make("file", original, History.random(1, STEPS)::runOn);
-        byte[] stream = Tool.runOk("export", original, "--output", "-").data();
+        byte[] stream = Tool.runOk("export", original, ANY_CONTENT, "--output", "-").data();
         Path imported = folder.resolve("imported");
 
         Tool.Result result =
@@ -203,8 +206,8 @@ class RoundTripTest {
         Tool.make("file", two, History.random(2, STEPS)::runOn);
 
         assertNotEquals(
-                Tool.runOk("export", one, "--output", folder.resolve("1")).digest(),
-                Tool.runOk("export", two, "--output", folder.resolve("2")).digest());
+                Tool.runOk("export", one, ANY_CONTENT, "--output", folder.resolve("1")).digest(),
+                Tool.runOk("export", two, ANY_CONTENT, "--output", folder.resolve("2")).digest());
     }
 
     @Test
@@ -219,9 +222,16 @@ class RoundTripTest {
                 });
         Map<String, Bytes> before = files(original);
 
-        Tool.runOk("inspect", original);
-        Tool.runOk("export", original, "--output", folder.resolve("export"));
-        Tool.runOk("convert", original, "--to", "file", "--output", folder.resolve("copy"));
+        assertTrue(Tool.run("inspect", original).code() != ExitCode.USAGE.number());
+        Tool.runOk("export", original, ANY_CONTENT, "--output", folder.resolve("export"));
+        Tool.runOk(
+                "convert",
+                original,
+                ANY_CONTENT,
+                "--to",
+                "file",
+                "--output",
+                folder.resolve("copy"));
 
         assertEquals(before, files(original));
     }
@@ -233,7 +243,7 @@ class RoundTripTest {
         Path file = Files.writeString(folder.resolve("export"), "old");
         Path link = Files.createSymbolicLink(folder.resolve("link"), file);
 
-        Tool.runOk("export", original, "--output", link);
+        Tool.runOk("export", original, ANY_CONTENT, "--output", link);
 
         assertTrue(Files.isSymbolicLink(link));
         assertTrue(Files.readString(file, StandardCharsets.ISO_8859_1).startsWith("PDEXPORT"));

@@ -192,7 +192,7 @@ class StorageCommandTest {
 
     @ParameterizedTest
     @MethodSource("org.pdtoolkit.tools.storage.Tool#backends")
-    void damagedRegionsAreToldOnceAndStopNothing(String backend) throws IOException {
+    void damagedRegionsAreANoteAndStayForTheNodeToDrop(String backend) throws IOException {
         Path node = folder.resolve("node");
         Tool.make(
                 backend,
@@ -216,7 +216,8 @@ class StorageCommandTest {
         assertTrue(first.err().contains(file + " at offset 96"), first.err());
         assertTrue(first.out().contains("no damage"), first.out());
         assertTrue(second.out().contains("8 regions"), second.out());
-        assertEquals("", second.err());
+        assertEquals(first.err(), second.err());
+        assertEquals(Bytes.wrap(bytes), Bytes.wrap(Files.readAllBytes(file)));
         String json = Tool.runOk("inspect", node, "--format", "json").out();
         assertTrue(json.replaceAll("\\s+", "").contains("\"regions\":{\"count\":8,"), json);
     }

@@ -27,10 +27,10 @@ final class StorageManPage extends CommandManPage {
                         + " running, the command fails and"
                         + " prints its process id. The backend is detected from the data"
                         + " directory; pd\\-node/docs/STORAGE.md describes the backends.",
-                "Like a node start, opening a data directory may run crash recovery and"
-                        + " upgrade an older disk format. Only repair writes anything else to it. A"
+                "Every command checks the directory as a start does, and exits with 3 if a start"
+                        + " would refuse it. Only repair and downgrade write to the directory. A"
                         + " directory that is not a data directory is rejected and never"
-                        + " initialized.",
+                        + " initialized. The heap must hold the key index, as for the node.",
                 "Results go to standard output, and progress and errors to standard"
                         + " error. If standard error is a terminal, a command that runs longer"
                         + " than a second shows its progress.");

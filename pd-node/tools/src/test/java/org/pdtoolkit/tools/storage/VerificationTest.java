@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.member.StorageCheck;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.HardState;
@@ -27,13 +28,10 @@ import org.pdtoolkit.storage.tck.MemoryStorageProvider;
 class VerificationTest {
     private static final Bytes NO_MEMBERS = Bytes.EMPTY;
 
-    private static Verification verify(Change change) throws IOException {
+    private static StorageCheck verify(Change change) throws IOException {
         try (Storage storage = new MemoryStorageProvider().open(Path.of("x"), Map.of())) {
             change.make(storage);
-            Verification verification = new Verification();
-            ContentSource.read(storage, verification);
-            verification.finish(storage);
-            return verification;
+            return StorageCheck.of(Path.of("x"), storage);
         }
     }
 
@@ -121,7 +119,7 @@ class VerificationTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("damage")
     void inconsistencyIsReportedAsDamage(String expected, Change change) throws IOException {
-        Verification verification =
+        StorageCheck verification =
                 verify(
                         storage -> {
                             sound(storage);
@@ -144,7 +142,7 @@ class VerificationTest {
                             sound(storage);
                             storage.log().compact(8);
                         })) {
-            Verification verification = verify(change);
+            StorageCheck verification = verify(change);
 
             assertEquals(List.of(), verification.problems());
             assertEquals(List.of(), verification.notes());
@@ -155,7 +153,7 @@ class VerificationTest {
     void aLogThatIsNotYetCutBehindAnInstalledSnapshotIsANote() throws IOException {
         for (AppliedState at :
                 List.of(new AppliedState(20, 3, NO_MEMBERS), new AppliedState(9, 1, NO_MEMBERS))) {
-            Verification verification =
+            StorageCheck verification =
                     verify(
                             storage -> {
                                 sound(storage);
@@ -170,7 +168,7 @@ class VerificationTest {
 
     @Test
     void aSnapshotThatIsNotYetInstalledIsANote() throws IOException {
-        Verification verification =
+        StorageCheck verification =
                 verify(
                         storage -> {
                             sound(storage);

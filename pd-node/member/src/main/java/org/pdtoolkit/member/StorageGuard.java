@@ -1,0 +1,232 @@
+package org.pdtoolkit.member;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.member.group.GroupState;
+import org.pdtoolkit.member.loop.Worker;
+import org.pdtoolkit.member.start.ClusterIdentity;
+import org.pdtoolkit.member.start.CommitMark;
+import org.pdtoolkit.member.start.RepairState;
+import org.pdtoolkit.storage.Storage;
+import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.support.Fuse;
+import org.pdtoolkit.storage.support.WatchedFiles;
+
+/**
+ * Takes a running member out of the cluster when its storage is damaged or its files are lost (ADR
+ * 0031), and keeps its {@link CommitMark} current. The process stays, because its memory may hold
+ * the only copy of the data.
+ *
+ * <p>All file access is on the "storage-guard" thread, so a slow disk delays nothing else. The
+ * other methods are thread-safe.
+ */
+final class StorageGuard implements Worker {
+    private static final Logger LOG = LogManager.getLogger(StorageGuard.class);
+    private static final int CAUSES_MAX = 16;
+    private static final String LOCK = "LOCK";
+
+    private final Path directory;
+    private final Storage storage;
+    private final ClusterIdentity identity;
+    private final GroupState state;
+    private final Consumer<Throwable> exit;
+    private final ArrayBlockingQueue<Boolean> wake = new ArrayBlockingQueue<>(1);
+    private final AtomicBoolean checkDue = new AtomicBoolean();
+
+    /** The entries that any backend's directory may have, as they were at the start. */
+    private final Map<Path, BasicFileAttributes> common = new LinkedHashMap<>();
+
+    private LongSupplier lastLogged;
+    private Runnable leaveCluster;
+    private volatile boolean started;
+    private volatile boolean running = true;
+    private volatile long marked;
+    private boolean left;
+
+    /**
+     * @param exit handles the fatal errors that are not damage
+     */
+    StorageGuard(
+            Path directory,
+            Storage storage,
+            ClusterIdentity identity,
+            GroupState state,
+            Consumer<Throwable> exit) {
+        this.directory = directory;
+        this.storage = storage;
+        this.identity = identity;
+        this.state = state;
+        this.exit = exit;
+    }
+
+    /**
+     * Call once, before the member's threads start.
+     *
+     * @param lastIndex returns the index of the last durable log entry
+     * @param leave stops Raft and closes the peer port; may block
+     */
+    void start(LongSupplier lastIndex, Runnable leave) {
+        lastLogged = lastIndex;
+        leaveCluster = leave;
+        marked =
+                CommitMark.read(directory)
+                        .filter(mark -> mark.identity().equals(identity))
+                        .map(CommitMark::index)
+                        .orElse(0L);
+        for (Path path : List.of(directory, directory.resolve(LOCK), directory.resolve("FORMAT"))) {
+            try {
+                WatchedFiles.attributes(path).ifPresent(found -> common.put(path, found));
+            } catch (IOException e) {
+                LOG.warn("the loss of {} will not be noticed: {}", path, e.toString());
+            }
+        }
+        started = true;
+    }
+
+    /** Schedules a check of the files. */
+    void checkFiles() {
+        checkDue.set(true);
+        wake.offer(true);
+    }
+
+    /** Schedules an update of the mark, if entries were committed. */
+    void updateMark() {
+        if (committed() > marked) {
+            wake.offer(true);
+        }
+    }
+
+    /** Reads the commit index first: the log may lose its uncommitted end between the two reads. */
+    private long committed() {
+        long committed = Math.max(state.committedIndex(), state.appliedIndex());
+        return Math.min(committed, lastLogged.getAsLong());
+    }
+
+    /** Ends this member's leadership and its writes at once. */
+    void onDamage(StorageException.Corrupt damage) {
+        String cause = RepairState.withoutAdvice(damage);
+        if (started && state.storageDamage(cause)) {
+            LOG.error(
+                    "the storage is damaged, so this member has left the cluster and"
+                            + " accepts no writes: {}. {}",
+                    cause,
+                    Consensus.STORAGE_DAMAGE_ADVICE);
+            wake.offer(true);
+        }
+    }
+
+    /** Handles an error that has ended a thread. The process exits, unless damage is the cause. */
+    void onFatal(Throwable failure) {
+        Throwable cause = failure;
+        for (int depth = 0; started && cause != null && depth < CAUSES_MAX; depth++) {
+            if (cause instanceof StorageException.Corrupt damage) {
+                onDamage(damage);
+            } else if (cause instanceof StorageException) {
+                verifyFiles(); // A write fails if its directory was deleted.
+            }
+            cause = cause.getCause();
+        }
+        if (state.storageDamage().isPresent() && failure instanceof RuntimeException) {
+            LOG.warn("a thread of the damaged member has failed: {}", failure.toString());
+        } else {
+            exit.accept(failure);
+        }
+    }
+
+    private void verifyFiles() {
+        try {
+            storage.verifyFilesInPlace();
+            common.forEach(StorageGuard::verify);
+        } catch (StorageException.Corrupt e) {
+            onDamage(e);
+        }
+    }
+
+    /** The node itself replaces {@code FORMAT}, so only the lock must keep its inode. */
+    private static void verify(Path path, BasicFileAttributes before) {
+        try {
+            Optional<BasicFileAttributes> now = WatchedFiles.attributes(path);
+            if (now.isEmpty()) {
+                throw Fuse.lost(path, "deleted or moved");
+            }
+            if (path.endsWith(LOCK) && !Objects.equals(before.fileKey(), now.get().fileKey())) {
+                throw Fuse.lost(path, "replaced");
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot check {}: {}", path, e.toString());
+        }
+    }
+
+    private void writeMark() {
+        long index = Math.max(marked, committed());
+        marked = index;
+        try {
+            new CommitMark(identity, index).write(directory);
+        } catch (IOException e) {
+            LOG.debug("cannot write {}: {}", CommitMark.NAME, e.toString());
+        }
+    }
+
+    private void step() {
+        if (left) {
+            return;
+        }
+        if (checkDue.getAndSet(false)) {
+            verifyFiles();
+        }
+        if (state.storageDamage().isPresent()) {
+            left = true;
+            leaveCluster.run();
+            // In an emptied directory, the mark keeps a restart from bootstrapping a new cluster.
+            writeMark();
+        } else if (committed() > marked) {
+            writeMark();
+        }
+    }
+
+    /** Ends the thread after a last step. Call after the consensus thread has stopped. */
+    void stop() {
+        running = false;
+        wake.offer(true);
+    }
+
+    @Override
+    public void run() {
+        try {
+            while (running) {
+                wake.take();
+                step();
+            }
+            step();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException | Error e) {
+            exit.accept(e);
+        }
+    }
+
+    @Override
+    public boolean hasWork() {
+        return !wake.isEmpty();
+    }
+
+    @Override
+    public void runOnce() {
+        if (wake.poll() != null) {
+            step();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package org.pdtoolkit.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.TestHttp;
+import org.pdtoolkit.tools.storage.Tool;
+import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
+import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
+import org.pdtoolkit.wire.etcdserverpb.PutRequest;
+import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
+import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
+
+/** Tests that a leader which reads a damaged block leaves the cluster to the others. */
+@Tag("slow")
+class DamagedLeaderTest {
+    private static final String SETTINGS =
+            """
+            storage = "h2"
+            storage-options = "cache-bytes=1048576,journal-bytes=65536"
+            snapshot-count = 10
+            """;
+    private static final int KEYS = 40;
+
+    @TempDir private Path folder;
+
+    @Test
+    void theOthersServeAndTheRepairBringsItBack() throws Exception {
+        try (RepairCluster cluster = new RepairCluster(folder, "http", SETTINGS)) {
+            for (int i = 0; i < KEYS; i++) {
+                PutRequest put =
+                        PutRequest.newBuilder()
+                                .setKey(key(i))
+                                .setValue(
+                                        ByteString.copyFromUtf8(
+                                                "<value " + i + ">" + "x".repeat(100_000)))
+                                .build();
+                cluster.call("pd1", to -> KVGrpc.newBlockingStub(to).put(put));
+            }
+            long leaderId = leaderOf(cluster, "pd1");
+            String leader =
+                    cluster.members().stream()
+                            .filter(m -> m.getID() == leaderId)
+                            .findFirst()
+                            .orElseThrow()
+                            .getName();
+            String other = leader.equals("pd1") ? "pd2" : "pd1";
+            Path state = cluster.data(leader).resolve("state.h2");
+            flipAll(state, "<value 3>");
+
+            RangeRequest all =
+                    RangeRequest.newBuilder().setKey(key(3)).setSerializable(true).build();
+            assertThrows(
+                    StatusRuntimeException.class,
+                    () -> cluster.call(leader, to -> KVGrpc.newBlockingStub(to).range(all)));
+
+            assertEquals(0, leaderOf(cluster, leader));
+            for (String path : new String[] {"/health", "/readyz?verbose"}) {
+                HttpResponse<String> health =
+                        TestHttp.plain().get(cluster.config(leader).clientUrls().get(0) + path);
+                assertEquals(503, health.statusCode(), health.body());
+                assertTrue(
+                        health.body().contains(state + ": damaged")
+                                && health.body().contains("storage repair"),
+                        health.body());
+            }
+            assertEquals(
+                    200,
+                    TestHttp.plain()
+                            .get(cluster.config(leader).clientUrls().get(0) + "/livez")
+                            .statusCode());
+            Await.value(
+                    "another leader",
+                    () -> leaderOf(cluster, other),
+                    id -> id != 0 && id != leaderId);
+            assertEquals(
+                    1, cluster.call(other, to -> KVGrpc.newBlockingStub(to).range(all)).getCount());
+
+            cluster.stop(leader);
+            Tool.Result repair = cluster.repair(leader);
+            assertEquals(0, repair.code(), repair.err());
+            cluster.assertRejoins(leader, leaderId, false, key(3).toStringUtf8());
+        }
+    }
+
+    private static ByteString key(int number) {
+        return ByteString.copyFromUtf8("/app/" + number);
+    }
+
+    private static long leaderOf(RepairCluster cluster, String name) {
+        return cluster.call(
+                        name,
+                        to ->
+                                MaintenanceGrpc.newBlockingStub(to)
+                                        .status(StatusRequest.getDefaultInstance()))
+                .getLeader();
+    }
+
+    private static void flipAll(Path file, String mark) throws IOException {
+        String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+        assertTrue(content.contains(mark), "the value is not in the block file yet");
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            for (int at = content.indexOf(mark); at >= 0; at = content.indexOf(mark, at + 1)) {
+                channel.write(ByteBuffer.wrap(new byte[] {'='}), at);
+            }
+        }
+    }
+}
