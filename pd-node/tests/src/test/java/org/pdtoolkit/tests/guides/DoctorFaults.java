@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.storage.support.Directories;
 import org.pdtoolkit.tests.guides.Examination.Problem;
 import org.pdtoolkit.tests.support.Await;
 
@@ -165,6 +167,24 @@ abstract class DoctorFaults {
                 doctor.find("data-dir failed", "pd2 has only 50.0 MiB"),
                 "free space on the host of pd2");
         lab.setFreeBytes("pd2", 0);
+    }
+
+    @Test
+    void aLeaderWhoseFilesWereDeleted() throws IOException {
+        String member = lab.leader();
+        Directories.deleteAll(lab.host().path("/var/lib/pd-node/" + member + "/log"));
+        Predicate<Problem> repairable =
+                found ->
+                        found.is("data-dir failed", member + " has left")
+                                && found.step().contains("with a copy");
+        Problem problem =
+                doctor.await("another leader", all -> all.stream().anyMatch(repairable)).get(0);
+        assertTrue(problem.finding().contains(".log was deleted"), problem::toString);
+        assertEquals(
+                "false",
+                lab.pdctl("health --jq '.[] | select(.name == \"" + member + "\") | .health'"));
+        assertTrue(lab.attempt("recover").out().contains("storage repair"));
+        doctor.follow(problem);
     }
 
     @Test

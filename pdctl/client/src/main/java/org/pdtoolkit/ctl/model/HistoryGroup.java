@@ -3,7 +3,9 @@ package org.pdtoolkit.ctl.model;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.model.MemberIdentity.History;
@@ -213,5 +215,16 @@ public record HistoryGroup(List<MemberReport> reports) {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** Returns the damage that has made running members leave the cluster, by member id. */
+    public Map<String, String> storageDamage() {
+        Map<String, String> damage = new TreeMap<>();
+        for (MemberReport report : reports()) {
+            if (!report.identity().storageDamage().isEmpty()) {
+                damage.put(report.identity().memberId(), report.identity().storageDamage());
+            }
+        }
+        return damage;
     }
 }

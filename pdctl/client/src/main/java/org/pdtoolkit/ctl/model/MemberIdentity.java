@@ -15,6 +15,7 @@ import org.pdtoolkit.ctl.client.PdClient;
  * @param clusterId PD's cluster id
  * @param peerUrls the peer URLs in the member's configuration; empty if unknown
  * @param refusedPeers the peers whose connections the member has refused
+ * @param storageDamage why the running member has left the cluster; empty if its storage is intact
  */
 public record MemberIdentity(
         String name,
@@ -23,8 +24,21 @@ public record MemberIdentity(
         String clusterId,
         History history,
         List<String> peerUrls,
-        List<RefusedPeer> refusedPeers) {
+        List<RefusedPeer> refusedPeers,
+        String storageDamage) {
     public static final String PATH = "/pd/api/v1/admin/identity";
+
+    /** Creates the identity of a member that reports no damage. */
+    public MemberIdentity(
+            String name,
+            String memberId,
+            String raftClusterId,
+            String clusterId,
+            History history,
+            List<String> peerUrls,
+            List<RefusedPeer> refusedPeers) {
+        this(name, memberId, raftClusterId, clusterId, history, peerUrls, refusedPeers, "");
+    }
 
     /**
      * A line of Raft logs, begun by a bootstrap, a restore or force-new-cluster.
@@ -86,7 +100,8 @@ public record MemberIdentity(
                 idOf(tree, "cluster_id"),
                 History.parse(Json.field(tree, "history")),
                 strings(tree, "peer_urls"),
-                Json.list(tree, "refused_peers").stream().map(MemberIdentity::refused).toList());
+                Json.list(tree, "refused_peers").stream().map(MemberIdentity::refused).toList(),
+                Json.text(tree, "storage_damage"));
     }
 
     private static RefusedPeer refused(Object tree) {

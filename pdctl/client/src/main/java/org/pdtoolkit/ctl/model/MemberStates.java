@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.model;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.Connection;
@@ -20,12 +21,14 @@ import org.pdtoolkit.ctl.model.MemberReport.Listed;
  * @param hasQuorum see {@link HistoryGroup#hasQuorum}
  * @param foreign the members of other histories that respond at a given or stored address
  * @param refusals see {@link HistoryGroup#refusals}
+ * @param storageDamage see {@link HistoryGroup#storageDamage}
  */
 public record MemberStates(
         List<Member> members,
         boolean hasQuorum,
         List<HistoryGroup> foreign,
-        List<String> refusals) {
+        List<String> refusals,
+        Map<String, String> storageDamage) {
 
     /** A member's part in Raft, as the member itself reports it. */
     public enum Role {
@@ -129,6 +132,15 @@ public record MemberStates(
         members = List.copyOf(members);
     }
 
+    /** Creates the states of members that report no damage. */
+    public MemberStates(
+            List<Member> members,
+            boolean hasQuorum,
+            List<HistoryGroup> foreign,
+            List<String> refusals) {
+        this(members, hasQuorum, foreign, refusals, Map.of());
+    }
+
     /** Creates the states of members whose quorum was not checked. */
     public MemberStates(List<Member> members) {
         this(members, false, List.of(), List.of());
@@ -165,7 +177,8 @@ public record MemberStates(
                 chosen.members().stream().map(listed -> member(listed, chosen, found)).toList(),
                 chosen.hasQuorum(),
                 foreign,
-                chosen.refusals());
+                chosen.refusals(),
+                chosen.storageDamage());
     }
 
     private static boolean respondsAt(HistoryGroup group, String url) {

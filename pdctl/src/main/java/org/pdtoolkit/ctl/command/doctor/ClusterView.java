@@ -93,7 +93,9 @@ final class ClusterView {
                 }
             }
             ClusterView view = new ClusterView(call, states, members, failure);
-            if (view.hasLeader() && leaderless == 0
+            // A damaged member stays without a leader.
+            int damaged = states.storageDamage().size();
+            if (view.hasLeader() && leaderless <= damaged
                     || !canElect(states)
                     || connection.isOffline()
                     || System.nanoTime() - end > 0) {
@@ -108,7 +110,14 @@ final class ClusterView {
 
     /** Returns false if waiting is futile: the CORRUPT alarm also blocks the PD leader's writes. */
     private static boolean canElect(MemberStates states) {
-        return states.majorityReachable()
+        long voting =
+                states.voters().stream()
+                        .filter(
+                                member ->
+                                        member.reachable()
+                                                && !states.storageDamage().containsKey(member.id()))
+                        .count();
+        return 2 * voting > states.voters().size()
                 && states.members().stream()
                         .noneMatch(
                                 member ->

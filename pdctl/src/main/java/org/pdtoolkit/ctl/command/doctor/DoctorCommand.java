@@ -39,10 +39,12 @@ public final class DoctorCommand {
         ClusterView cluster = ClusterView.read(call);
         CheckReport report = new CheckReport("doctor");
         Commands commands = new Commands(call);
+        StorageChecks storage = new StorageChecks(cluster, commands, report);
+        storage.damage();
         new MembershipChecks(cluster, commands, report).run();
         new HostChecks(cluster, report).run();
         new ClockChecks(cluster, commands, report).run();
-        new StorageChecks(cluster, commands, report).run();
+        storage.run();
         report.attempt(UrlChecks.CHECK, new UrlChecks(cluster, commands, report)::run);
         if (cluster.hasLeader()) {
             report.attempt("stores", () -> checkData(call, cluster, commands, report));

@@ -31,6 +31,8 @@ final class MembershipChecks {
     private static final String CHECK_PEER_URLS =
             "check that the members can reach each other's peer URLs, and read their logs";
 
+    private static final String DAMAGE_FIRST = "follow the step of the check data-dir";
+
     private final ClusterView cluster;
     private final MemberStates states;
     private final Commands commands;
@@ -170,7 +172,7 @@ final class MembershipChecks {
         }
         if (!cutOff.isEmpty()) {
             counted += "; running without contact to the leader: " + MemberStates.names(cutOff);
-            steps.add(CHECK_PEER_URLS);
+            steps.add(states.storageDamage().isEmpty() ? CHECK_PEER_URLS : DAMAGE_FIRST);
         }
         steps.add(
                 spare <= 0
@@ -203,7 +205,10 @@ final class MembershipChecks {
                     "resolve any alarm or full disk reported here; otherwise read the log of "
                             + states.raftLeader().get().name());
         } else {
-            report.failed(QUORUM, counted + ", but they elect no leader", CHECK_PEER_URLS);
+            report.failed(
+                    QUORUM,
+                    counted + ", but they elect no leader",
+                    states.storageDamage().isEmpty() ? CHECK_PEER_URLS : DAMAGE_FIRST);
         }
     }
 

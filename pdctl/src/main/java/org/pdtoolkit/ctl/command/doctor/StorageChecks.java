@@ -22,6 +22,11 @@ final class StorageChecks {
     private static final String ALARMS = "alarms";
     private static final String QUOTA = "quota";
     private static final String DATA_DIR = "data-dir";
+    private static final String STOP = "sudo systemctl stop pd-node@NAME";
+    private static final String REPAIR =
+            "sudo -u pd-node pd-node storage repair /var/lib/pd-node/NAME"
+                    + " --config /etc/pd-node/NAME.toml";
+    private static final String START = "sudo systemctl start pd-node@NAME";
     private static final String QUOTA_METRIC = "etcd_server_quota_backend_bytes";
     static final double FULL_SHARE = 0.8;
 
@@ -46,6 +51,40 @@ final class StorageChecks {
         this.cluster = cluster;
         this.commands = commands;
         this.report = report;
+    }
+
+    /** Reports the members with damaged storage. Call first, because that causes other findings. */
+    void damage() {
+        for (Member member : cluster.states().members()) {
+            String cause = cluster.states().storageDamage().get(member.id());
+            if (cause == null) {
+                continue;
+            }
+            String finding =
+                    member.label()
+                            + " has left the cluster, because its storage is damaged: "
+                            + cause;
+            if (cluster.states().hasQuorum()) {
+
+                report.add(
+                        DATA_DIR,
+                        Verdict.FAILED,
+                        finding,
+                        "find the cause, then replace the data of "
+                                + member.label()
+                                + " with a copy from the others",
+                        Commands.onHost(member, STOP, REPAIR, START));
+            } else {
+                report.failed(
+                        DATA_DIR,
+                        finding,
+                        "save a snapshot before any restart of "
+                                + member.label()
+                                + ", whose memory may hold the only copy",
+                        commands.pdctl("snapshot save --allow-stale", "pd.snapshot"),
+                        commands.pdctl("recover"));
+            }
+        }
     }
 
     void run() {
@@ -220,17 +259,10 @@ final class StorageChecks {
                     commands.pdctl("member delete id", alarm.memberId()));
         } else {
             String name = member.get().label();
-            List<String> steps =
-                    new ArrayList<>(
-                            Commands.onHost(member.get(), "sudo systemctl stop pd-node@NAME"));
+            List<String> steps = new ArrayList<>(Commands.onHost(member.get(), STOP));
             if (!steps.isEmpty()) {
                 steps.add(disarm);
-                steps.addAll(
-                        Commands.onHost(
-                                member.get(),
-                                "sudo -u pd-node pd-node storage repair"
-                                        + " /var/lib/pd-node/NAME --config /etc/pd-node/NAME.toml",
-                                "sudo systemctl start pd-node@NAME"));
+                steps.addAll(Commands.onHost(member.get(), REPAIR, START));
             }
             report.add(
                     ALARMS,

@@ -2,7 +2,9 @@ package org.pdtoolkit.ctl.command.recover;
 
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -282,5 +284,19 @@ record Cluster(HistoryGroup group, List<Node> nodes, Service service) {
 
     static String names(List<Node> nodes) {
         return nodes.stream().map(Node::name).collect(Collectors.joining(", "));
+    }
+
+    /** Returns the running members that have left the cluster because of damaged storage. */
+    List<Node> damaged() {
+        return nodes.stream().filter(node -> group.storageDamage().containsKey(node.id())).toList();
+    }
+
+    /** Returns the peer URLs of the members that have started, by name. */
+    Map<String, List<String>> peerUrls() {
+        Map<String, List<String>> urls = new LinkedHashMap<>();
+        group.members().stream()
+                .filter(member -> !member.name().isEmpty() && !member.peerUrls().isEmpty())
+                .forEach(member -> urls.putIfAbsent(member.name(), member.peerUrls()));
+        return urls;
     }
 }

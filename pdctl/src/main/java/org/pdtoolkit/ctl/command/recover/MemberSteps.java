@@ -38,7 +38,11 @@ record MemberSteps(Cluster cluster, List<Unit> outdated, Plan plan) {
             }
         }
         down.forEach(this::bringBack);
-        cluster.voters().stream().filter(n -> n.role() == Role.LEADERLESS).forEach(this::reconnect);
+        List<Node> damaged = cluster.damaged();
+        damaged.forEach(this::replaceData);
+        cluster.voters().stream()
+                .filter(n -> n.role() == Role.LEADERLESS && !damaged.contains(n))
+                .forEach(this::reconnect);
         if (cluster.isNew()) {
             plan.warn(
                     "No store has ever joined this cluster. If it should have stores, its members"
@@ -89,6 +93,13 @@ record MemberSteps(Cluster cluster, List<Unit> outdated, Plan plan) {
         } else if (!member.get().reachable() && !member.get().unverified()) {
             repair(State.OTHERWISE, "If its repair was interrupted, repeat it:", unit);
         }
+    }
+
+    private void replaceData(Node node) {
+        plan.found(
+                Situation.MEMBERS_MISSING,
+                "PD has a quorum, but the storage of " + node.name() + " is damaged.");
+        repair(State.NEXT, "Repair " + node.name() + " from the others:", node.unit());
     }
 
     private void reconnect(Node node) {
@@ -171,7 +182,10 @@ record MemberSteps(Cluster cluster, List<Unit> outdated, Plan plan) {
 
     private List<Action> repair(Unit unit, boolean setAside) {
         List<String> endpoints =
-                cluster.voters().stream().filter(Node::reachable).map(Node::address).toList();
+                cluster.voters().stream()
+                        .filter(node -> node.reachable() && !cluster.damaged().contains(node))
+                        .map(Node::address)
+                        .toList();
         List<Action> actions = new ArrayList<>(List.of(new Action.Stop(unit)));
         if (setAside) {
             actions.add(new Action.SetAside(unit, "repair-" + plan.tag()));

@@ -111,10 +111,7 @@ record RestoreSteps(Observations seen, List<Cluster> blank, RecoverOptions optio
 
     private Map<String, List<String>> guessMembers() {
         Map<String, List<String>> members = new LinkedHashMap<>();
-        blank.stream()
-                .flatMap(cluster -> cluster.group().members().stream())
-                .filter(member -> !member.name().isEmpty() && !member.peerUrls().isEmpty())
-                .forEach(member -> members.putIfAbsent(member.name(), member.peerUrls()));
+        blank.forEach(cluster -> cluster.peerUrls().forEach(members::putIfAbsent));
         if (members.isEmpty()) {
             for (NoResponse silence : silent()) {
                 String url = silence.url().replaceFirst("(:\\d+)?(/[^:]*)?$", "") + ":2380";

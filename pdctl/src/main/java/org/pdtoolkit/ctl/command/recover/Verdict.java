@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.recover;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,8 @@ public final class Verdict {
     private static final String MOVE_NEEDS_QUORUM =
             "pd-server, and pd-node before 0.4.0, cannot change peer URLs without a quorum. Upgrade"
                     + " pd-node, or start the members at the old addresses and move one at a time.";
+
+    private static final String RESCUE_FILE = "rescued.snapshot";
 
     private final Observations seen;
     private final RecoverOptions options;
@@ -164,7 +167,16 @@ public final class Verdict {
                             + ":",
                     outdated.stream().map(Action.Stop::new).toList());
         }
-        if (!cluster.hasQuorum()) {
+        cluster.damaged()
+                .forEach(
+                        node ->
+                                plan.warn(
+                                        node.name()
+                                                + ": "
+                                                + cluster.group().storageDamage().get(node.id())));
+        if (!cluster.hasQuorum() && !cluster.damaged().isEmpty()) {
+            saveDamaged(cluster);
+        } else if (!cluster.hasQuorum()) {
             withoutQuorum(cluster, List.of());
         } else if (cluster.service() == Service.NONE) {
             plan.found(Situation.NO_LEADER, "Raft has a leader, but no PD leader serves requests.");
@@ -180,6 +192,38 @@ public final class Verdict {
                 new MemberSteps(cluster, outdated, plan).add(options.rejoin());
             }
         }
+    }
+
+    /** Saves the memory of the damaged members, before any step stops them. */
+    private void saveDamaged(Cluster cluster) {
+        String names = Cluster.names(cluster.damaged());
+        plan.found(
+                Situation.PD_QUORUM_LOST,
+                "PD has no quorum, and the storage of " + names + " is damaged.");
+        plan.step(
+                State.NEXT,
+                "Save the newest data now. A restart of "
+                        + names
+                        + " loses what is only in memory:",
+                plan.pdctl("snapshot save --allow-stale " + RESCUE_FILE));
+        List<Action> starts =
+                cluster.unreachable().stream()
+                        .filter(Node::started)
+                        .<Action>map(node -> new Action.Start(node.unit(), false))
+                        .toList();
+        if (!starts.isEmpty()) {
+            plan.act(
+                    State.NEXT,
+                    "Start the members that are down. With a quorum, nothing is lost:",
+                    starts);
+        }
+        List<Action> stops = new ArrayList<>();
+        cluster.damaged().forEach(node -> stops.add(new Action.Stop(node.unit())));
+        stops.add(new Action.Rerun(options.withBackup(RESCUE_FILE, cluster.peerUrls())));
+        plan.act(
+                starts.isEmpty() ? State.NEXT : State.OTHERWISE,
+                "Only after the snapshot is saved, stop " + names + " and continue without it:",
+                stops);
     }
 
     private void withoutQuorum(Cluster cluster, List<Unit> empty) {

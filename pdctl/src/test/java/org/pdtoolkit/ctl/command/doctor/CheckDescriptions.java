@@ -84,7 +84,8 @@ public final class CheckDescriptions {
         add(
                 "data-dir",
                 "Warns if the disk of a data directory has less than %.0f GiB and less"
-                        + " than %.0f%% free. Fails if that is also less than %.0f MiB.",
+                        + " than %.0f%% free. Fails if that is also less than %.0f MiB, or if a"
+                        + " running member has found its files damaged, deleted or replaced.",
                 StorageChecks.LOW_BYTES / (1 << 30),
                 StorageChecks.LOW_SHARE * 100,
                 StorageChecks.CRITICAL_BYTES / (1 << 20));

@@ -22,6 +22,7 @@ import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Outage.Data;
 import org.pdtoolkit.ctl.command.recover.Outage.Host;
 import org.pdtoolkit.ctl.command.recover.Outage.State;
+import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
@@ -106,6 +107,48 @@ class VerdictTest {
                 otherwise == null ? "" : otherwise,
                 changes(plan, Plan.State.OTHERWISE),
                 plan.raw());
+    }
+
+    /** The first member is the damaged one. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    ISOLATED OLD OLD | false | Stop1 Repair1 Start1 |
+                    ISOLATED | true | Stop1 Rerun |
+                    ISOLATED OLD DOWN | true | Start3 | Stop1 Rerun
+                    """)
+    void aDamagedMemberIsRepairedOrSavedFirst(
+            String hosts, boolean saved, String next, String otherwise) {
+        Observations seen = Outage.parse(hosts).observe();
+        Observed first = seen.members().get(0);
+        MemberReport own = first.report();
+        MemberIdentity was = own.identity();
+        MemberIdentity damaged =
+                new MemberIdentity(
+                        was.name(),
+                        was.memberId(),
+                        was.raftClusterId(),
+                        was.clusterId(),
+                        was.history(),
+                        was.peerUrls(),
+                        List.of(),
+                        "/data/log.h2 was deleted");
+        MemberReport report =
+                new MemberReport(
+                        own.source(), damaged, own.status(), false, own.members(), null, null);
+        seen.members().set(0, new Observed(report, first.log(), first.service(), false));
+
+        Plan plan = plan(seen, RecoverOptions.NONE);
+
+        assertTrue(plan.raw().contains("/data/log.h2 was deleted"), plan.raw());
+        assertEquals(
+                saved,
+                plan.steps(Plan.State.NEXT).get(0).commands().get(0).contains("snapshot save"),
+                plan.raw());
+        assertEquals(next, changes(plan, Plan.State.NEXT), plan.raw());
+        assertEquals(otherwise == null ? "" : otherwise, changes(plan, Plan.State.OTHERWISE));
     }
 
     @Test
