@@ -23,7 +23,7 @@ import org.pdtoolkit.storage.Storage;
 /** Tests that a member bounds its Raft log in bytes, and keeps no snapshot that it cannot use. */
 @Tag("slow")
 class DiskSpaceTest {
-    private static final long QUOTA_BYTES = 8 << 20;
+    private static final long QUOTA_BYTES = 16 << 20;
     private static final String VALUE = "v".repeat(60_000);
 
     @TempDir Path directory;
@@ -66,13 +66,13 @@ class DiskSpaceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 5})
-    void theLogStaysWithinHalfOfTheQuota(int runs) throws Exception {
+    void theLogStaysWithinAQuarterOfTheQuota(int runs) throws Exception {
         try (TestCluster cluster = cluster()) {
             for (int run = 0; run < runs; run++) {
                 overwrite(start(cluster), 200 / runs);
                 long bytes = stopAndMeasureLog(cluster);
-                assertTrue(bytes <= QUOTA_BYTES / 2, "the log has " + bytes + " bytes");
-                assertTrue(bytes > QUOTA_BYTES / 5, "only " + bytes + " bytes to catch up from");
+                assertTrue(bytes <= QUOTA_BYTES / 4, "the log has " + bytes + " bytes");
+                assertTrue(bytes > QUOTA_BYTES / 10, "only " + bytes + " bytes to catch up from");
             }
             assertEquals(VALUE, read(start(cluster), "key"));
         }

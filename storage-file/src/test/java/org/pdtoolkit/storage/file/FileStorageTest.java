@@ -69,6 +69,23 @@ class FileStorageTest {
     }
 
     @Test
+    void compactionsReleaseSpaceBeforeASegmentIsFull() throws IOException {
+        Bytes data = Bytes.wrap(new byte[4 << 20]);
+        try (Storage storage = new FileStorageProvider().open(data(), Map.of())) {
+            storage.log().initialize(Bytes.utf8("metadata"));
+            for (int i = 1; i <= 3; i++) {
+                storage.log().append(new HardState(1, 1, i), List.of(new LogRecord(1, i, 0, data)));
+                storage.log().compact(i - 1);
+            }
+        }
+        long bytes = 0;
+        for (Path segment : files("log")) {
+            bytes += Files.size(segment);
+        }
+        assertTrue(bytes < 2L * data.size(), bytes + " bytes for one entry");
+    }
+
+    @Test
     void theServiceLoaderFindsTheProviderByItsName() {
         List<String> names = new ArrayList<>();
         ServiceLoader.load(StorageProvider.class).forEach(provider -> names.add(provider.name()));

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LogCompactorTest {
     @ParameterizedTest
-    @CsvSource({"8192, 1, 32", "8192, 1000, 500", "132, 132, 66", "40, 40, 20", "1, 1, 4"})
+    @CsvSource({"8192, 1, 32", "8192, 1000, 500", "132, 132, 33", "40, 40, 10", "1, 1, 4"})
     void theLimitFollowsTheStoreAndTheQuota(long quotaMib, long liveMib, long limitMib) {
         assertEquals(limitMib << 20, LogCompactor.bytesMax(quotaMib << 20, liveMib << 20));
     }
