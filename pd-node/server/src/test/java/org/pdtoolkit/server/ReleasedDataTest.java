@@ -247,7 +247,8 @@ class ReleasedDataTest {
 
         String digest = "37606f25e665116581d20e7d1fc2e06010a66d403de65501ff674a5a4b4d14d8";
         assertEquals(digest, result.digest());
-        byte[] again = Tool.runOk("export", data, "--output", "-").data();
+        // The records are synthetic, so no member could start on them.
+        byte[] again = Tool.runOk("export", data, "--allow-damaged", "--output", "-").data();
         assertTrue(Bytes.wrap(export).equals(Bytes.wrap(again)), "the bytes differ");
     }
 }

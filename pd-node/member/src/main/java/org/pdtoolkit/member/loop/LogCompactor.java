@@ -70,7 +70,8 @@ public final class LogCompactor {
 
     /**
      * Returns the limit of the log's size. It grows with the store, because a follower needs the
-     * entries that are written while it receives a snapshot. It stays within a quarter of the quota, because its files may be twice as large as its entries.
+     * entries that are written while it receives a snapshot. It stays within a quarter of the
+     * quota, because its files may be twice as large as its entries.
      */
     static long bytesMax(long quotaBytes, long liveBytes) {
         return Math.max(BYTES_MIN, Math.min(quotaBytes / 4, Math.max(USUAL_BYTES, liveBytes / 2)));

@@ -77,7 +77,8 @@ class SqlExportTest {
     }
 
     private Tool.Result export(Path data, Object output) {
-        return Tool.run("export", data, "--format", "h2", "--output", output);
+        // These directories have no Raft log.
+        return Tool.run("export", data, "--allow-damaged", "--format", "h2", "--output", output);
     }
 
     private List<String> rows(String query) throws SQLException {
