@@ -115,7 +115,10 @@ public final class LeaderChange {
             found();
         } else if (hadLeader) {
             hadLeader = false;
-            pending = new CompletableFuture<>();
+            // Requests may already wait: a leader stops serving before its transfer is announced.
+            if (pending.isDone()) {
+                pending = new CompletableFuture<>();
+            }
             CompletableFuture<Void> waiting = pending;
             if (!stopping && (expected || isRaftLeaderDisconnected())) {
                 end(waiting, waitAfterExit);

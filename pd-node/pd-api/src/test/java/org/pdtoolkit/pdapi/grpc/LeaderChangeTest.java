@@ -335,4 +335,16 @@ class LeaderChangeTest {
 
         assertTrue(change.awaitLeader().isDone());
     }
+
+    @Test
+    void aRequestThatWaitsBeforeATransferIsAnnouncedIsReleasedWithTheOthers() throws Exception {
+        loseLeader();
+        CompletableFuture<Void> early = change.awaitLeader();
+        change.expectLeader();
+        CompletableFuture<Void> late = change.awaitLeader();
+        assertFalse(early.isDone());
+        elect(2);
+        awaitTimer();
+        assertTrue(early.isDone() && late.isDone());
+    }
 }

@@ -32,10 +32,12 @@ import org.pdtoolkit.placement.election.OwnerThreadKv;
  * timestamps.
  *
  * <p>The bound is stored in Unix nanoseconds. A new leader starts at or after the stored bound and
- * persists a later one before allocating. The physical part stays more than {@link #GUARD_MILLIS}
- * below the bound, so every timestamp of a leader is smaller than those of the next. The window is
- * extended when less than half is left, one write at a time, conditional on the leader key and the
- * stored value. Allocation waits only if a write takes longer than half a window.
+ * persists a later one before allocating. Its clock does not start there, because that lead would
+ * add up over changes of leader: the physical part waits until the clock has reached it. The
+ * physical part stays more than {@link #GUARD_MILLIS} below the bound, so every timestamp of a
+ * leader is smaller than those of the next. The window is extended when less than half is left, one
+ * write at a time, conditional on the leader key and the stored value. Allocation waits only if a
+ * write takes longer than half a window.
  *
  * <p>Use only on the "cluster" thread; the {@linkplain #oracle oracle} is thread-safe.
  */
@@ -50,6 +52,9 @@ public final class TimestampWindow implements LeaderService {
 
     private static final long RETRY_NANOS = 50 * NANOS_PER_MILLI;
     private static final int FAILURES_MAX = 3;
+
+    /** The least room for a new leader's timestamps. It holds 13 million of them. */
+    private static final long FIRST_ROOM_NANOS = 50 * NANOS_PER_MILLI;
 
     private final OwnerThreadKv kv;
     private final TimeSource time;
@@ -82,6 +87,12 @@ public final class TimestampWindow implements LeaderService {
 
     private boolean saving;
 
+    /** The distance from the physical part to the upper bound when that was persisted. */
+    private long roomNanos;
+
+    /** The start whose upper bound was last offered to a campaign, or null. */
+    private Start planned;
+
     /** Timestamp reset requests that wait for a higher upper bound to be persisted. */
     private final Deque<ResetRequest> pendingResets = new ArrayDeque<>();
 
@@ -99,6 +110,9 @@ public final class TimestampWindow implements LeaderService {
             long timestamp, long aheadMillis, CompletableFuture<ResetResult> answer) {}
 
     private record SyncRequest(long timestamp, CompletableFuture<Long> answer) {}
+
+    /** Where a new leader's timestamps and its clock begin, and its first upper bound. */
+    private record Start(long firstNanos, long clockNanos, long endNanos) {}
 
     /**
      * @param floor maps the persisted upper bound, or 0, to the time that a new leader starts above
@@ -147,18 +161,17 @@ public final class TimestampWindow implements LeaderService {
 
     @Override
     public Bytes firstValue(KeyValue saved) {
-        return validationError(saved) == null
-                ? Bytes.ofLong(startNanos(floor.applyAsLong(savedNanos(saved))) + saveIntervalNanos)
-                : null;
+        planned =
+                validationError(saved) == null ? start(floor.applyAsLong(savedNanos(saved))) : null;
+        return planned == null ? null : Bytes.ofLong(planned.endNanos());
     }
 
     @Override
     public void startTerm(LeaderTerm entered, Consumer<String> done) {
         term = entered;
         Bytes written = entered.written(timestampKey);
-        if (written != null) {
-            long newEndNanos = written.toLong();
-            begin(newEndNanos - saveIntervalNanos, newEndNanos, entered.revision());
+        if (written != null && planned != null && written.toLong() == planned.endNanos()) {
+            begin(planned, entered.revision());
             done.accept(null);
             return;
         }
@@ -182,12 +195,11 @@ public final class TimestampWindow implements LeaderService {
             done.accept(refusal);
             return;
         }
-        long startNanos = startNanos(floor.applyAsLong(savedNanos(saved)));
-        long newEndNanos = startNanos + saveIntervalNanos;
+        Start start = start(floor.applyAsLong(savedNanos(saved)));
         LeaderTerm mine = term;
         save(
                 saved == null ? 0 : saved.modRevision(),
-                newEndNanos,
+                start.endNanos(),
                 (result, error) -> {
                     if (term != mine) {
                         return;
@@ -199,7 +211,7 @@ public final class TimestampWindow implements LeaderService {
                                 "failed to persist the TSO upper bound: the leader key"
                                         + " or the stored bound changed");
                     } else {
-                        begin(startNanos, newEndNanos, result.revision());
+                        begin(start, result.revision());
                         done.accept(null);
                     }
                 });
@@ -222,24 +234,23 @@ public final class TimestampWindow implements LeaderService {
     }
 
     /**
-     * Returns the time at which a new leader's TSO clock starts: the wall clock, unless that is
-     * behind the persisted upper bound or far ahead of the {@link ClusterTime} estimate.
+     * Returns a new leader's start. Its TSO clock starts at the wall clock, unless that is behind
+     * the previous leader's clock or far ahead of the {@link ClusterTime} estimate.
      */
-    private long startNanos(long savedNanos) {
-        long monotonic = time.monotonicNanos();
+    private Start start(long savedNanos) {
         long wall = SlewedClock.wallNanos(time.wallMillis());
-        long least = savedNanos + GUARD_MILLIS * NANOS_PER_MILLI;
-        long now = trustedNanos(monotonic, wall);
+        long now = trustedNanos(time.monotonicNanos(), wall);
         if (now < wall) {
             events.accept(new PlacementEvent.ClockAhead((wall - now) / NANOS_PER_MILLI));
-            return Math.max(least, now);
-        }
-        // Report only a large lag: after a fast failover the wall clock is normally up to one save
-        // interval behind the persisted upper bound.
-        if (savedNanos - wall > saveIntervalNanos + SlewedClock.TRUSTED_AHEAD_NANOS) {
+        } else if (savedNanos - wall > saveIntervalNanos + SlewedClock.TRUSTED_AHEAD_NANOS) {
+            // Report only a large lag: after a fast failover the wall clock is normally up to one
+            // save interval behind the persisted upper bound.
             events.accept(new PlacementEvent.ClockBehind((savedNanos - wall) / NANOS_PER_MILLI));
         }
-        return Math.max(least, wall);
+        long first = Math.max(now, savedNanos + GUARD_MILLIS * NANOS_PER_MILLI);
+        long clockNanos = Math.max(now, savedNanos - saveIntervalNanos);
+        long room = Math.min(saveIntervalNanos, FIRST_ROOM_NANOS);
+        return new Start(first, clockNanos, Math.max(clockNanos + saveIntervalNanos, first + room));
     }
 
     /** Returns the wall clock, or the {@link ClusterTime} estimate if the former is far ahead. */
@@ -248,13 +259,16 @@ public final class TimestampWindow implements LeaderService {
         return wall - estimate > SlewedClock.TRUSTED_AHEAD_NANOS ? estimate : wall;
     }
 
-    private void begin(long startNanos, long newEndNanos, long newRevision) {
-        long startMillis = ceilMillis(startNanos);
+    private void begin(Start start, long newRevision) {
+        long newEndNanos = start.endNanos();
         long monotonic = time.monotonicNanos();
         // The start was chosen before the upper bound was written, which may have taken seconds.
         long now = trustedNanos(monotonic, SlewedClock.wallNanos(time.wallMillis()));
-        clock = clock(Math.max(startNanos, now), monotonic);
-        oracle = new TimestampOracle(startMillis, limitMillis(newEndNanos), suffix);
+        clock = clock(Math.max(start.clockNanos(), now), monotonic);
+        roomNanos = newEndNanos - start.firstNanos();
+        oracle =
+                new TimestampOracle(
+                        ceilMillis(start.firstNanos()), limitMillis(newEndNanos), suffix);
         endNanos = newEndNanos;
         revision = newRevision;
         saving = false;
@@ -423,13 +437,19 @@ public final class TimestampWindow implements LeaderService {
         // Under load the physical part runs ahead of the clock. Compute the new upper bound from
         // the clock anyway, so that timestamps are never more than one save interval ahead of the
         // clock.
-        long reachedNanos = Math.max(nowNanos, oracle.nextMillis() * NANOS_PER_MILLI);
+
         long newEndNanos = nowNanos + saveIntervalNanos;
-        boolean needed = endNanos - reachedNanos < saveIntervalNanos / 2;
+        boolean needed =
+                endNanos - nowNanos < saveIntervalNanos / 2
+                        || room() < Math.min(roomNanos, saveIntervalNanos) / 2;
         boolean worthIt = newEndNanos - endNanos >= updateIntervalNanos;
         if (needed && worthIt) {
             extend(newEndNanos, failure -> {});
         }
+    }
+
+    private long room() {
+        return endNanos - oracle.nextMillis() * NANOS_PER_MILLI;
     }
 
     /**
@@ -479,6 +499,7 @@ public final class TimestampWindow implements LeaderService {
 
     private void saved(long newEndNanos, long newRevision) {
         endNanos = newEndNanos;
+        roomNanos = room();
         revision = newRevision;
         failures = 0;
         oracle.extend(limitMillis(newEndNanos));

@@ -549,4 +549,39 @@ class TimestampsTest {
                                 new PlacementEvent.SteppedDown(StepDownReason.LEADER_KEY_LOST)));
         cluster.await(leader::serving);
     }
+
+    @ParameterizedTest
+    @ValueSource(longs = {300, 1_000, 6_500})
+    void theLeadOverTheClockDoesNotAddUpOverTransfers(long pauseMillis) {
+        SimCluster cluster = SimCluster.serving();
+        long last = 0;
+        for (int i = 0; i < 40; i++) {
+            SimNode next = cluster.node((i + 1) % 3 + 1);
+            CompletableFuture<Void> moved =
+                    cluster.node(i % 3 + 1).driver().transferLeader("pd" + ((i + 1) % 3 + 1));
+            cluster.await(() -> moved.isDone() && next.driver().serving());
+            long first = next.driver().allocateTimestamps(1);
+            assertTrue(first > last, "transfer " + i);
+            long lead = physical(next) - next.wall();
+            assertTrue(lead <= 3_100, "transfer " + i + " leads by " + lead);
+            cluster.run(pauseMillis * MILLI);
+            last = next.driver().allocateTimestamps(1);
+            assertTrue(pauseMillis < 3_100 || physical(next) <= next.wall(), "transfer " + i);
+        }
+    }
+
+    @Test
+    void aNewLeaderServesFullBatchesWhileItsClockCatchesUp() {
+        SimCluster cluster = SimCluster.serving();
+        CompletableFuture<Void> moved = cluster.node(1).driver().transferLeader("pd2");
+        SimNode next = cluster.node(2);
+        cluster.await(() -> moved.isDone() && next.driver().serving());
+        long last = 0;
+        for (int i = 0; i < 400; i++) {
+            long timestamp = next.driver().allocateTimestamps(1 << 18);
+            assertTrue(timestamp > last);
+            last = timestamp;
+            cluster.run(10 * MILLI);
+        }
+    }
 }
