@@ -133,7 +133,7 @@ find_node_flags() {
     if read -r pages 2>/dev/null </sys/kernel/mm/transparent_hugepage/enabled && [[ $pages != *'[never]'* ]]; then
         defaults+=' -XX:+UseTransparentHugePages'
     fi
-    read -r -a jvm_flags <<<"-XX:CompileThresholdScaling=5 ${PD_NODE_JAVA_OPTS:-$defaults}"
+    IFS=$' \t\r\n' read -r -d '' -a jvm_flags <<<"-XX:CompileThresholdScaling=5 ${PD_NODE_JAVA_OPTS:-$defaults}" || true
     # Keep the optimising compiler from compiling the loops that read jars at startup.
     jvm_flags+=(-XX:Tier4BackEdgeThreshold=200000 -XX:Tier4CompileThreshold=75000 -XX:CompileCommand=quiet)
     # With its default inlining, that compiler compiles Netty's deep call chains again for each caller.
@@ -162,9 +162,13 @@ find_node_flags() {
 # heap objects directly. The archive is mapped at its original address, because relocating it takes
 # longer than the command. Methods that run only a few times are not compiled.
 find_ctl_flags() {
-    jvm_flags=(-Xmx256m -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10
+    jvm_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10
         -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
         -Dfile.encoding=UTF-8)
+    # The JVM refuses a second collector, and a maximum heap below the initial one.
+    local inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+    [[ $inherited =~ -Xm[sn]|-XX:(Initial|Min|SoftMax)HeapSize= ]] || jvm_flags+=(-Xmx256m)
+    [[ $inherited =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC ]] || jvm_flags+=(-XX:+UseG1GC)
     # The AOT cache of newer JVMs also holds linked classes. Linking takes as long as loading.
     if ((java_major >= 24)); then
         add_common_flags "$1/pdctl.jsa" AOTCache

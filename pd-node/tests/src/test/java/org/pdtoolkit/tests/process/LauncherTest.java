@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.tests.support.Ports;
 
 /** Tests the JVM flags and the environment that {@code scripts/pd-node} sets. */
 class LauncherTest {
@@ -119,5 +121,35 @@ class LauncherTest {
         String output =
                 launch(2, "NOTIFY_SOCKET=$PWD/notify PD_NODE_JAVA_OPTS='" + options + "' $0 -V");
         assertTrue(output.contains("correct PD_NODE_JAVA_OPTS='" + options), output);
+    }
+
+    @Test
+    @Tag("slow")
+    void theOptionsOfAUnitMaySpanLinesAndItsCheckStartsNoAgent()
+            throws IOException, InterruptedException {
+        try (ServerSocket jmx = new ServerSocket(Ports.free(1))) {
+            Files.writeString(
+                    etc.resolve("pd1.toml"), "data-dir = \"" + etc.resolve("data") + "\"\n");
+            Files.writeString(
+                    etc.resolve("pd1.env"),
+                    """
+                    PD_NODE_JAVA_OPTS="-Xmx200m
+                      -Dcom.sun.management.jmxremote.port=%d
+                      -Dcom.sun.management.jmxremote.authenticate=false
+                      -XX:+PrintCommandLineFlags"
+                    """
+                            .formatted(jmx.getLocalPort()));
+            String output = launch(0, "$0 --config pd1.toml --config-check");
+            assertTrue(output.contains("-XX:MaxHeapSize=209715200"), output);
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource({"-Xms1g", "-XX:+UseParallelGC", "-Xmx64m -XX:+UseSerialGC"})
+    void pdctlStartsWithInheritedHeapAndCollectorFlags(String flags)
+            throws IOException, InterruptedException {
+        String output = launch(0, "JAVA_TOOL_OPTIONS='" + flags + "' ${0%-node}ctl --help");
+        assertTrue(output.contains("member"), output);
     }
 }
