@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.apache.logging.log4j.Level;
@@ -43,6 +44,8 @@ final class LogConfiguration extends AbstractConfiguration {
         // entry.
         isShutdownHookEnabled = false;
         setName("pd-node");
+        // Without this property, which no layout uses, Log4j would look up the host's name in DNS.
+        this.<Map<String, String>>getComponent(CONTEXT_PROPERTIES).put("hostName", "unused");
     }
 
     @Override
@@ -55,7 +58,7 @@ final class LogConfiguration extends AbstractConfiguration {
             attach(memory());
             attach(console);
         } else {
-            Appender file = file();
+            Appender file = new LogFile(settings.file().toAbsolutePath(), this::file);
             addAppender(file);
             LogQueue queue = new LogQueue("log-file", layout, file::append, this);
             queues.add(queue);

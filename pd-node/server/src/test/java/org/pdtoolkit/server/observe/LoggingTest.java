@@ -143,4 +143,30 @@ class LoggingTest {
     private static LogSettings settings(Path file, int backups) {
         return new LogSettings(Level.INFO, false, false, file, MEBIBYTE, 0, backups);
     }
+
+    @ParameterizedTest
+    @CsvSource({"renamed", "deleted", "replaced", "directory"})
+    void aLogFileThatIsGoneIsCreatedAgain(String change) throws Exception {
+        Path file = folder.resolve("logs/pd.log");
+        Logging.start(settings(file, 0));
+        Logger log = LogManager.getLogger("org.pdtoolkit.Some");
+        for (int i = 0; i < 3; i++) {
+            log.info("before");
+            Logging.flush();
+            switch (change) {
+                case "deleted" -> Files.delete(file);
+                case "directory" -> Files.move(file.getParent(), folder.resolve("old" + i));
+                default -> Files.move(file, folder.resolve("old" + i));
+            }
+            if (change.equals("replaced")) {
+                Files.createFile(file);
+            }
+            log.info("after");
+            Logging.flush();
+            List<String> lines = Files.readAllLines(file);
+            assertEquals(1, lines.size(), lines.toString());
+            assertTrue(lines.get(0).contains("after"), lines.get(0));
+        }
+        assertEquals(0, Logging.health().droppedLines());
+    }
 }
