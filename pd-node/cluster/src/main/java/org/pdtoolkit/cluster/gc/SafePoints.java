@@ -409,6 +409,47 @@ public final class SafePoints {
     }
 
     /**
+     * Returns the copy that releases before 0.7.0 made of a keyspace's service, under its bare
+     * name. Nothing advances that copy any more. It equals the keyspace's own barrier, which tells
+     * it from another service of that name, but only until the first copy under the new name is
+     * written.
+     */
+    CompletableFuture<Optional<Barrier>> oldCopy(GcScope own, Bytes service, Bytes copy) {
+        return store.read(
+                view -> {
+                    Barrier original = barrier(view, own, service);
+                    return Optional.ofNullable(barrier(view, GcScope.SHARED, service))
+                            .filter(bare -> original != null && isCopy(bare, original))
+                            .filter(bare -> barrier(view, GcScope.SHARED, copy) == null);
+                });
+    }
+
+    /** The two were written one after the other, perhaps in different seconds. */
+    private static boolean isCopy(Barrier copy, Barrier original) {
+        return copy.ts() == original.ts()
+                && Math.abs(copy.expirySeconds() - original.expirySeconds()) <= 1;
+    }
+
+    private static Barrier barrier(GcStore.View view, GcScope scope, Bytes id) {
+        return view.state(scope, BarrierSelection.scoped(id)).barriers().get(id);
+    }
+
+    /** Deletes a barrier of unified GC, unless its service has set it again. */
+    CompletableFuture<Optional<Barrier>> deleteIfUnchanged(Optional<Barrier> barrier) {
+        if (barrier.isEmpty()) {
+            return CompletableFuture.completedFuture(barrier);
+        }
+        Bytes id = barrier.get().id();
+        return change(
+                GcScope.SHARED,
+                BarrierSelection.scoped(id),
+                s ->
+                        barrier.get().equals(s.barriers().get(id))
+                                ? GcRules.deleteBarrier(s, id)
+                                : new GcChange<>(s, Optional.empty()));
+    }
+
+    /**
      * Deletes a barrier of unified GC, and returns it if it existed.
      *
      * @param name the barrier id, either raw or in its {@linkplain BarrierIds#display escaped form}

@@ -102,11 +102,22 @@ public final class ServiceSafePoints {
                                 ? safePoints.setBarrier(in, keyspaceId, id, ts, ttlSeconds)
                                 : safePoints.deleteBarrier(in, id);
         // An empty name is invalid, and the name of its copy would hide that.
-        CompletableFuture<?> written = write.apply(scope, service.isEmpty() ? service : copy);
-        return ignoringTooLate(
-                        own.equals(scope)
-                                ? written
-                                : written.thenCompose(done -> write.apply(own, service)))
+        Bytes shared = service.isEmpty() ? service : copy;
+        CompletableFuture<?> written =
+                own.equals(scope)
+                        ? write.apply(scope, shared)
+                        : safePoints
+                                .oldCopy(own, service, copy)
+                                .thenCompose(
+                                        old ->
+                                                write.apply(scope, shared)
+                                                        .thenCompose(
+                                                                done ->
+                                                                        safePoints
+                                                                                .deleteIfUnchanged(
+                                                                                        old)))
+                                .thenCompose(done -> write.apply(own, service));
+        return ignoringTooLate(written)
                 .thenCompose(done -> safePoints.oldestProtectable(keyspaceId))
                 .thenApply(oldest -> new MinSafePoint(GcRules.GC_WORKER, oldest));
     }

@@ -418,4 +418,18 @@ class SafePointsTest {
                     "seed " + seed);
         }
     }
+
+    /** Releases before 0.7.0 wrote a keyspace's service also under its bare name in unified GC. */
+    @ParameterizedTest
+    @CsvSource({"300, 9, false", "300, 0, false", "299, 9, true"})
+    void anUpdateDeletesTheOldBareCopyButNoOtherService(
+            long bareTs, long ttlSeconds, boolean stays) {
+        Bytes name = Bytes.utf8("cdc");
+        safePoints.setBarrier(safePoints.legacyScope(0), 0, name, 300, Barrier.NEVER).join();
+        safePoints.setBarrier(SHARED, name, bareTs, Barrier.NEVER).join();
+        new ServiceSafePoints(safePoints).update(0, name, 400, ttlSeconds).join();
+        Map<Bytes, Barrier> barriers = safePoints.state(SHARED, true).join().state().barriers();
+        assertEquals(stays, barriers.containsKey(name));
+        assertEquals(ttlSeconds > 0, barriers.containsKey(Bytes.utf8("cdc@keyspace-0")));
+    }
 }

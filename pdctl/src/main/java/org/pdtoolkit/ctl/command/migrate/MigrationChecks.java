@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Resources;
@@ -76,6 +77,7 @@ final class MigrationChecks {
         check("members", this::members, "all members are healthy voters");
         check("jobs", this::jobs, "no BR, Lightning or recovery is running");
         check("stores", this::stores, "no store is being removed");
+        check("safe-points", this::safePointCopies, "no service safe point will be left behind");
         check("routes", this::routes, Routes.COMPLETE);
         check("features", this::features, "no feature is in use that cannot be moved");
         if (tiup != null) {
@@ -190,6 +192,36 @@ final class MigrationChecks {
 
     private static boolean pausesScheduling(Object label) {
         return Json.text(label, "key").equals("schedule") && !Json.text(label, "ttl").isEmpty();
+    }
+
+    /**
+     * pd-server never updates the copies that pd-node makes of a keyspace's service safe points.
+     */
+    private void safePointCopies() {
+        List<?> points = Json.list(cluster.find(API + "gc/safepoint"), "service_gc_safe_points");
+        Set<String> copies = new TreeSet<>();
+        for (Object point : points) {
+            String service = Json.text(point, "service_id");
+            if (service.matches("(?s).+@keyspace-\\d+")) {
+                copies.add(service);
+                copies.add(service.substring(0, service.lastIndexOf('@')));
+            }
+        }
+        for (Object point : points) {
+            String service = Json.text(point, "service_id");
+            if (copies.contains(service)
+                    && JsonNumbers.unsigned(point, "expired_at") > Instant.now().getEpochSecond()) {
+                report.warning(
+                        "safe-points",
+                        "the service safe point "
+                                + service
+                                + (service.contains("@keyspace-") ? " is" : " may be")
+                                + " pd-node's copy of a keyspace's; pd-server never advances it,"
+                                + " and it holds GC until it expires",
+                        "if it stands still on pd-server, delete it",
+                        shell.pdctl("service-gc-safepoint delete", service));
+            }
+        }
     }
 
     private void gcHold() {
