@@ -41,13 +41,16 @@ class SafePoints(Area):
     def do_service(self):
         name = self.pick("br", "ticdc-default-1", "lightning/1")
         ttl = self.pick(3600, 86400, (1 << 63) - 1, 0, -1)
+        point = self.point()
+        services = self.p.nodes[0].get("gc/safepoint")["service_gc_safe_points"]
+        below = point < min((x["safe_point"] for x in services), default=0)
         self.grpc(
             "UpdateServiceGCSafePoint",
             lambda v: dict(v, TTL=self.hours(v.get("TTL", 0))),
-            "remove" * (ttl <= 0),
+            "remove" if ttl <= 0 else "below all" * below,
             service_id=name,
             TTL=ttl,
-            safe_point=self.point(),
+            safe_point=point,
         )
 
     do_service_2 = do_service
@@ -153,6 +156,9 @@ class ResourceGroups(Area):
 
     def do_delete(self):
         self.grpc(self.RPC + "DeleteResourceGroup", resource_group_name=self.name())
+
+    def do_delete_over_http(self):
+        self.http("DELETE", "/resource-manager/api/v1/config/group/{}", self.pick(*self.NAMES[:2]))
 
     def do_read(self):
         self.grpc(self.RPC + "GetResourceGroup", self.settings, resource_group_name=self.name())

@@ -232,7 +232,7 @@ public final class ResourceEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
-        return groups.delete(new GroupId(keyspace(call), variables.get(0)))
+        return groups.deleteIfPresent(new GroupId(keyspace(call), variables.get(0)))
                 .thenApply(done -> text(200, DONE));
     }
 
