@@ -2,6 +2,7 @@ package org.pdtoolkit.cluster.operator;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,6 +37,9 @@ final class DrainDiagnosis {
 
     private static final double ESTIMATE_SECONDS_MAX = 365 * 86_400.0;
 
+    private static final Set<Cause> PACED =
+            EnumSet.of(Cause.MOVING, Cause.STORE_LIMIT, Cause.SCHEDULE_LIMIT);
+
     private final Scheduling state;
     private final Store store;
     private final StoreRegions regions;
@@ -61,9 +65,14 @@ final class DrainDiagnosis {
         }
         causes.sort(Comparator.comparing(cause -> !cause.blocking()));
         List<Finding> all = new ArrayList<>();
-        all.add(remaining(causes.stream().anyMatch(Finding::blocking)));
+        all.add(remaining(causes.stream().anyMatch(DrainDiagnosis::delaysForAnUnknownTime)));
         causes.forEach(cause -> all.add(cause.reworded(SOURCE, cause.reason())));
         return all;
+    }
+
+    /** Only operators and rate limits give a drain the pace from which its end is estimated. */
+    private static boolean delaysForAnUnknownTime(Finding cause) {
+        return cause.blocking() || !PACED.contains(cause.cause());
     }
 
     private Finding remaining(boolean stuck) {

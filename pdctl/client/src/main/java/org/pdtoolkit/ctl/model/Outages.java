@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.model;
 
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -43,6 +44,9 @@ public final class Outages {
 
     private static final long PROGRESS_REGIONS = 100_000;
 
+    /** TiKV reports an idle region once a minute. */
+    private static final long IDLE_REPORT_SECONDS = 65;
+
     private final PdClient client;
     private final long startedNanos = System.nanoTime();
     private Consumer<String> progress = text -> {};
@@ -72,6 +76,15 @@ public final class Outages {
     public Outages mayStop(Collection<Long> stores) {
         mayStop = List.copyOf(stores);
         return this;
+    }
+
+    /**
+     * Returns the seconds until every idle region has reported to this PD leader: a whole interval
+     * if the leader's age is unknown, and 0 or less if they are overdue.
+     */
+    public long secondsUntilReported() {
+        Duration age = StoreLiveness.leaderAge(client, client.now().toEpochMilli());
+        return IDLE_REPORT_SECONDS - (age.isNegative() ? 0 : age.toSeconds());
     }
 
     /**

@@ -29,6 +29,13 @@ public record StoreLiveness(
         UnregisteredStores unregistered,
         List<RefusedStore> refused) {
 
+    /** What to do if {@link #allSilent}. */
+    public static final String ALL_SILENT_STEP =
+            "check on one store's host whether TiKV runs. If it does, its log names the PD"
+                + " addresses that it tries: restore the network or the certificates, or restart"
+                + " the stores one by one with the present client URLs in --pd. If it does not,"
+                + " start the stores. Delete no store";
+
     /** PD calls a store disconnected after this time without a heartbeat. */
     private static final long SILENT_MILLIS = Store.DISCONNECTED_MILLIS;
 
@@ -128,6 +135,18 @@ public record StoreLiveness(
         return state != State.LIVE && state != State.UNKNOWN;
     }
 
+    /**
+     * Returns whether no store is heard at all. The stores may then run and serve, but have lost
+     * their way to PD, so nothing is known about their regions.
+     */
+    public boolean allSilent() {
+        return !in(State.SILENT).isEmpty()
+                && in(State.LIVE).isEmpty()
+                && in(State.UNKNOWN).isEmpty()
+                && lockedOut().isEmpty()
+                && unregistered.ids().isEmpty();
+    }
+
     /** Returns the stores that are silent only because PD refuses their registration. */
     public List<Long> lockedOut() {
         return in(State.SILENT).stream()
@@ -163,7 +182,7 @@ public record StoreLiveness(
     }
 
     /** Returns the time since the last election, or a negative duration if PD does not tell. */
-    private static Duration leaderAge(PdClient client, long now) {
+    static Duration leaderAge(PdClient client, long now) {
         try {
             if (client.json("get the elections", Members.PATH + "/elections")
                             instanceof List<?> elections

@@ -85,9 +85,11 @@ public final class DoctorCommand {
         }
         RegionChecks regions = new RegionChecks(cluster, stores, commands, report);
         regions.run();
-        report.attempt(
-                ToleranceChecks.TOLERANCE,
-                () -> new ToleranceChecks(cluster, stores, commands, report).run(call::note));
+        if (!stores.allSilent()) {
+            report.attempt(
+                    ToleranceChecks.TOLERANCE,
+                    () -> new ToleranceChecks(cluster, stores, commands, report).run(call::note));
+        }
         new StoreChecks(cluster, stores, commands, report).run(regions.allHaveQuorum());
         report.attempt(SiteChecks.CHECK, new SiteChecks(cluster, stores, commands, report)::run);
         report.attempt(

@@ -26,6 +26,8 @@ final class RegionChecks {
     /** The pause before a second look at a condition that a healthy cluster has for a moment. */
     private static final long RECHECK_MILLIS = 1_500;
 
+    private static final String FOLLOW_STORES = "follow the step of the check stores";
+
     private final ClusterView cluster;
     private final StoreLiveness stores;
     private final Commands commands;
@@ -41,8 +43,10 @@ final class RegionChecks {
 
     void run() {
         report.attempt(REGIONS, this::quorums);
-        report.attempt(REPLICAS, this::replicas);
-        report.attempt(HOLES, this::holes);
+        if (!stores.allSilent()) {
+            report.attempt(REPLICAS, this::replicas);
+            report.attempt(HOLES, this::holes);
+        }
         report.attempt(IDS, this::ids);
     }
 
@@ -53,7 +57,12 @@ final class RegionChecks {
 
     private void quorums() {
         quorum = RegionQuorum.read(cluster.client(), stores);
-        if (quorum.lost() > 0) {
+        if (stores.allSilent()) {
+            report.warning(
+                    REGIONS,
+                    "not checked: no store reports to PD; the regions may still serve",
+                    FOLLOW_STORES);
+        } else if (quorum.lost() > 0) {
             String failed = Words.stores(quorum.failedStores());
             failedOrLost(
                     REGIONS,

@@ -126,6 +126,14 @@ final class StoreChecks {
     }
 
     private void heartbeats(boolean regionsHaveQuorum) {
+        if (stores.allSilent()) {
+            report.failed(
+                    STORES,
+                    "no heartbeats from any store, which suggests that they cannot reach PD: "
+                            + Words.stores(stores.in(State.SILENT)),
+                    StoreLiveness.ALL_SILENT_STEP);
+            return;
+        }
         List<Long> stopped = new ArrayList<>(staying(State.SILENT));
         stopped.removeAll(stores.lockedOut());
         List<Long> silent = withoutPlannedStops(stopped, regionsHaveQuorum);

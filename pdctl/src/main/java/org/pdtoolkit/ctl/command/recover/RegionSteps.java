@@ -70,6 +70,21 @@ record RegionSteps(
     }
 
     void addTo(Plan plan, ShellCommands shell) {
+        if (quorum.stores().allSilent()
+                && unregistered.ids().isEmpty()
+                && progress.state() != RecoveryProgress.State.RUNNING) {
+            plan.found(
+                    Situation.REGIONS_UNCONFIRMED,
+                    "No store sends heartbeats. The stores may run and serve, but cannot reach"
+                        + " PD.");
+            plan.step(
+                    State.NEXT,
+                    "To lose nothing, "
+                            + StoreLiveness.ALL_SILENT_STEP
+                            + ". The present client URLs:",
+                    shell.pdctl("member"));
+            return;
+        }
         RegionVerdict verdict = RegionVerdict.decide(facts());
         switch (verdict.action()) {
             case WAIT_FOR_RECOVERY -> {

@@ -77,7 +77,9 @@ final class OkToStopCommand {
             if (!tables.isEmpty()) {
                 call.note("affected tables: " + tables);
             }
-            throw refusal(verdict);
+            throw verdict.undecided()
+                    ? undecided(verdict, outages.secondsUntilReported())
+                    : refusal(verdict);
         }
         if (twoSites && verdict.drState().isEmpty()) {
             call.note(
@@ -96,11 +98,26 @@ final class OkToStopCommand {
         }
         return new CtlException(
                 ExitCode.REFUSED,
-                "not ok to stop "
+                (verdict.undecided()
+                                ? "not known yet whether it is ok to stop "
+                                : "not ok to stop ")
                         + OutageVerdict.storeNames(verdict.stores())
                         + ": "
                         + verdict.reasons(),
                 hint);
+    }
+
+    private static CtlException undecided(OutageVerdict verdict, long seconds) {
+        CtlException refusal = refusal(verdict);
+        return seconds <= 0
+                        || !(verdict.has(Cause.NOT_REPORTED) || verdict.has(Cause.STORE_UNKNOWN))
+                ? refusal
+                : refusal.reworded(
+                        ExitCode.REFUSED,
+                        refusal.getMessage(),
+                        "idle regions report up to a minute after a change of leader; ask again in "
+                                + seconds
+                                + " s");
     }
 
     private static String hint(Cause cause, OutageVerdict.Problem problem, int stopping) {
