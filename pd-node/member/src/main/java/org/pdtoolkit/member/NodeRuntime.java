@@ -422,6 +422,10 @@ public final class NodeRuntime implements AutoCloseable {
         consensus.stalls().watch(name, steps);
     }
 
+    public void onStuckTransfer(StallDetector.TransferListener listener) {
+        consensus.stalls().onTransfer(listener);
+    }
+
     /** Returns whether the consensus, apply and watched threads have made progress in this time. */
     public boolean isAlive(long withinMillis) {
         // The service manager must not kill a damaged member, whose memory may hold the only copy.

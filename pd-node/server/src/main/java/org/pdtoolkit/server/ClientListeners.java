@@ -118,7 +118,7 @@ record ClientListeners(NodePorts ports, LocalServices local, Optional<PdServices
                 leader.admission(),
                 node.runtime().consensus().memberId(),
                 wiring.collect(Wiring::calls),
-                node.tls());
+                node.members());
     }
 
     private static PdApi pdApi(NodeContext node, PlacementWiring leader) {

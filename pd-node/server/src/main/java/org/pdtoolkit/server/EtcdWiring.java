@@ -1,6 +1,7 @@
 package org.pdtoolkit.server;
 
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.protobuf.services.HealthStatusManager;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import org.pdtoolkit.net.auth.JwtTokens;
 import org.pdtoolkit.net.auth.PasswordHasher;
 import org.pdtoolkit.net.auth.SimpleTokens;
 import org.pdtoolkit.net.auth.TokenService;
+import org.pdtoolkit.net.member.MemberProbe;
 import org.pdtoolkit.net.observe.HealthChecks;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.PortLimits;
@@ -52,6 +54,7 @@ final class EtcdWiring implements Wiring {
     private final HealthChecks checks;
     private final HealthStatusManager grpcHealth = new HealthStatusManager();
     private final EtcdEndpoints endpoints;
+    private final ServerInterceptor probes;
 
     EtcdWiring(NodeContext node) {
         NodeRuntime runtime = node.runtime();
@@ -59,13 +62,14 @@ final class EtcdWiring implements Wiring {
         access = access(node.config(), runtime);
         etcd =
                 new EtcdServices(
-                        backend(node.config(), runtime), node.threads().timer(), node.tls());
+                        backend(node.config(), runtime), node.threads().timer(), node.members());
         checks =
                 new HealthChecks(
                         runtime.consensus(),
                         runtime.kv(),
                         () -> alarmNames(runtime.alarms().local()));
         endpoints = new EtcdEndpoints(checks, node.metrics());
+        probes = MemberProbe.responder(runtime.raftClusterId(), runtime.consensus().memberId());
         // PD's clients ask this service before they send reads or forwarded calls to a member.
         runtime.onStorageDamage(grpcHealth::enterTerminalState);
     }
@@ -118,7 +122,7 @@ final class EtcdWiring implements Wiring {
     public List<BindableService> services() {
         List<BindableService> services = new ArrayList<>(etcd.services());
         BindableService health = grpcHealth.getHealthService();
-        services.add(() -> ServerInterceptors.intercept(health, new WaitingCalls()));
+        services.add(() -> ServerInterceptors.intercept(health, new WaitingCalls(), probes));
         return services;
     }
 

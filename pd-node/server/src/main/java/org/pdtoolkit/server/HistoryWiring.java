@@ -1,6 +1,9 @@
 package org.pdtoolkit.server;
 
 import java.util.List;
+import java.util.function.Supplier;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.cluster.history.FileHistory;
 import org.pdtoolkit.cluster.history.History;
 import org.pdtoolkit.cluster.history.HistoryEvent;
@@ -10,14 +13,21 @@ import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.http.history.EventEndpoints;
 import org.pdtoolkit.pdapi.metrics.HistoryMetrics;
+import org.pdtoolkit.placement.tso.OutageDetector;
 
 /** Wires up this member's history and the endpoint for its events. */
 final class HistoryWiring implements Wiring {
+    private static final Logger LOG = LogManager.getLogger(HistoryWiring.class);
+
     private final NodeContext node;
     private final FileHistory history;
     private final BackgroundPool queries = new BackgroundPool("history-read", 2, 32);
 
-    HistoryWiring(NodeContext node) {
+    private final Supplier<OutageDetector.State> timestamps;
+    private final Thread outages = new Thread(this::watchOutages, "outage-detector");
+
+    HistoryWiring(NodeContext node, Supplier<OutageDetector.State> timestamps) {
+        this.timestamps = timestamps;
         this.node = node;
         NodeConfig config = node.config();
         history =
@@ -50,6 +60,32 @@ final class HistoryWiring implements Wiring {
     public void start() {
         record("started");
         history.start();
+        outages.setDaemon(true);
+        outages.start();
+    }
+
+    private void watchOutages() {
+        OutageDetector detector = new OutageDetector();
+        try {
+            while (true) {
+                detector.check(timestamps.get(), SystemClock.INSTANCE.monotonicMillis())
+                        .ifPresent(this::recordOutage);
+                Thread.sleep(OutageDetector.CHECK_MILLIS);
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void recordOutage(OutageDetector.Outage outage) {
+        HistoryEvent event =
+                HistoryEvent.ofOutage(
+                        SystemClock.INSTANCE.wallMillis(),
+                        node.config().name(),
+                        outage.millis(),
+                        outage.cause());
+        LOG.warn("{}", event.text());
+        history.record(event);
     }
 
     @Override
@@ -65,6 +101,7 @@ final class HistoryWiring implements Wiring {
     /** Stops last, so that the events at the end of the leader's term are stored. */
     @Override
     public void close() {
+        outages.interrupt();
         history.stop();
         queries.close();
     }

@@ -16,7 +16,10 @@ import org.pdtoolkit.config.DiscoverySettings;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.member.MemberRemovedException;
+import org.pdtoolkit.member.peer.OpenFiles;
 import org.pdtoolkit.member.start.EtcdLayout;
+import org.pdtoolkit.net.port.ConnectionBudget;
+import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.server.observe.LogFileException;
 import org.pdtoolkit.server.observe.Logging;
@@ -114,6 +117,7 @@ public final class Main {
             refuse(StartFailure.of(e));
             return;
         }
+        Preloader.start();
         Logger log = LogManager.getLogger(Main.class);
         ServiceManager manager = ServiceManager.of(System.getenv());
         AtomicReference<AutoCloseable> node = new AtomicReference<>();
@@ -180,6 +184,7 @@ public final class Main {
                             config.dataDir(),
                             proxy ? "proxy" : "member");
         }
+        limitConnections(proxy);
         Runnable waiting = () -> manager.waiting("waiting for the other members");
         if (proxy) {
             return waitsForOthers(config)
@@ -213,6 +218,20 @@ public final class Main {
             List<String> peers =
                     full.initialMembers().values().stream().flatMap(List::stream).toList();
             return ProxyLauncher.start(config, () -> peers);
+        }
+    }
+
+    /** A proxy needs a second descriptor for each client. */
+    private static void limitConnections(boolean proxy) {
+        int connections = OpenFiles.PROCESS.clientConnections() / (proxy ? 2 : 1);
+        ConnectionBudget.PROCESS.limit(connections);
+        if (connections < PortLimits.defaults().connectionsMax()) {
+            LogManager.getLogger(Main.class)
+                    .warn(
+                            "the limit of {} open files allows only {} client connections; raise it"
+                                + " to 65536 with ulimit -n, or LimitNOFILE in a systemd unit",
+                            OpenFiles.PROCESS.limit(),
+                            connections);
         }
     }
 

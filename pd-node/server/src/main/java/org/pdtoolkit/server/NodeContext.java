@@ -7,6 +7,7 @@ import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.member.NodeRuntime;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.placement.keys.KeyPath;
@@ -17,13 +18,15 @@ import org.pdtoolkit.wire.Version;
  * The resources of the node that each {@link Wiring} may use.
  *
  * @param runtime the Raft member and its store; open, but started only after the wiring is built
- * @param tls the TLS files for connections to other members
+ * @param tls the TLS files for outgoing connections
+ * @param members opens the connections to other members' client ports
  */
 record NodeContext(
         NodeConfig config,
         NodeRuntime runtime,
         NodeThreads threads,
         Optional<TlsFiles> tls,
+        MemberDialer members,
         MetricRegistry metrics) {
     /**
      * Returns the PD version for clients. A cluster that has moved keeps pd-server's by default.

@@ -39,7 +39,7 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
             return new NodeWiring(List.of(etcd), Optional.empty());
         }
         PlacementWiring placement = new PlacementWiring(node);
-        HistoryWiring history = new HistoryWiring(node);
+        HistoryWiring history = new HistoryWiring(node, placement.driver()::timestampState);
         ClusterWiring cluster =
                 new ClusterWiring(node, placement.driver(), placement.store(), history.history());
         RegionWiring regions = new RegionWiring(node, placement, cluster, history);

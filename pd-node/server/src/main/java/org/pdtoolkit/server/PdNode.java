@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLSocketFactory;
@@ -15,6 +16,7 @@ import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.PeerStatus;
+import org.pdtoolkit.member.MemberRemovedException;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.ReconfigurationRules;
@@ -25,6 +27,7 @@ import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StoreBounds;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.tls.OwnCertificate;
 import org.pdtoolkit.net.tls.TlsContexts;
@@ -117,15 +120,30 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                 && ProxyNode.usage(config.dataDir()) == ProxyNode.Usage.NONE) {
             coldStarts.resolveEarly();
         }
-        NodeRuntime runtime = NodeRuntime.open(options, coldStarts, onFatal);
+        List<Wiring> running = new CopyOnWriteArrayList<>();
+        NodeRuntime runtime =
+                NodeRuntime.open(
+                        options,
+                        coldStarts,
+                        cause -> {
+                            if (cause instanceof MemberRemovedException) {
+                                running.forEach(part -> part.beforeExit(true));
+                            }
+                            onFatal.accept(cause);
+                        });
         NodeThreads threads = NodeThreads.start(runtime::onFatal);
         try {
             EtcdLayout.mark(config.dataDir());
             MetricRegistry metrics = new MetricRegistry();
             ProcessMetrics.register(metrics);
             DataDirMetrics.register(metrics, config.dataDir());
-            NodeContext context = new NodeContext(config, runtime, threads, tls, metrics);
-            return start(context, build.apply(context), ports);
+            MemberDialer members =
+                    MemberDialer.ofMember(
+                            tls, runtime.raftClusterId(), runtime.peerTraffic()::isDisconnected);
+            NodeContext context = new NodeContext(config, runtime, threads, tls, members, metrics);
+            PdNode node = start(context, build.apply(context), ports);
+            running.addAll(node.wiring.all());
+            return node;
         } catch (BindException e) {
             throw stopped(runtime, threads, new NodeStartException(e.getMessage(), e));
         } catch (IOException e) {
@@ -257,6 +275,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
     public void close() {
         wiring.stop();
         runtime.resign();
+        wiring.all().forEach(part -> part.beforeExit(false));
         listeners.close();
         threads.stopOwners();
         runtime.stop();

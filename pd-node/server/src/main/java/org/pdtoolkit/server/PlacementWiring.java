@@ -19,8 +19,7 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.peer.ForeignPeer;
 import org.pdtoolkit.member.peer.LogLimiter;
-import org.pdtoolkit.member.peer.PeerTraffic;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.CallAdmission;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
@@ -71,7 +70,7 @@ final class PlacementWiring implements Wiring {
 
     private final LogLimiter retries = new LogLimiter();
     private final NodeContext node;
-    private final MemberChannels channels;
+    private final MemberConnections channels;
     private final AllocatorClient allocators;
     private final PlacementConfig settings;
     private final ReplicatedKv kv;
@@ -85,7 +84,7 @@ final class PlacementWiring implements Wiring {
     PlacementWiring(NodeContext node) {
         this.node = node;
 
-        channels = new MemberChannels(node.tls());
+        channels = node.members().connections("timestamps");
         allocators = new AllocatorClient(channels, node.runtime().consensus().memberId());
         settings = settings(node.config(), node.runtime());
         kv = new MeasuredKv(node.runtime().kv(), node.metrics());
@@ -94,11 +93,14 @@ final class PlacementWiring implements Wiring {
         driver.addLeaderService(seed);
         change =
                 new LeaderChange(
-                        driver, node.threads().timer(), this::isDisconnected, electionTimeout());
+                        driver,
+                        node.threads().timer(),
+                        node.runtime().peerTraffic()::isDisconnected,
+                        electionTimeout());
         if (node.runtime().storedPdClusterId() != 0) {
             change.expectLeader();
         }
-        memberClient = new MemberClient(node.tls());
+        memberClient = new MemberClient(node.members());
         counters.register(node.metrics());
         NodeMetrics.registerPd(node.metrics(), driver, node.announcedVersion());
         metrics = new PlacementMetrics(node.metrics(), driver, driver);
@@ -146,11 +148,6 @@ final class PlacementWiring implements Wiring {
     private Duration electionTimeout() {
         return Duration.ofMillis(node.config().tickMillis())
                 .multipliedBy(node.config().electionTicks());
-    }
-
-    private boolean isDisconnected(long memberId) {
-        PeerTraffic.Peer peer = node.runtime().peerTraffic().peers().get(memberId);
-        return peer != null && !peer.isConnected();
     }
 
     /** Returns access to the KV store, for PD data that is not cached in memory. */
@@ -227,7 +224,8 @@ final class PlacementWiring implements Wiring {
                 driver.clusterId() == 0 ? runtime.storedPdClusterId() : driver.clusterId(),
                 NodeAddresses.strings(node.config().advertisePeerUrls()),
                 NodeAddresses.strings(node.config().advertiseClientUrls()),
-                runtime.foreignPeers().stream().map(PlacementWiring::refused).toList());
+                runtime.foreignPeers().stream().map(PlacementWiring::refused).toList(),
+                node.members().failures().entries());
     }
 
     private static IdentityEndpoints.RefusedPeer refused(ForeignPeer peer) {
@@ -241,6 +239,7 @@ final class PlacementWiring implements Wiring {
         driver.start();
         node.threads().cluster().every(tickMillis(), this::tick);
         node.runtime().watchThread("cluster", node.threads().cluster()::finishedTasks);
+        node.runtime().onStuckTransfer(driver::noteStuckTransfer);
         node.runtime().onElection(() -> node.threads().cluster().execute(this::tick));
         seed.logDifferences(() -> driver.clusterId() != 0, node.threads().timer());
     }
@@ -280,6 +279,7 @@ final class PlacementWiring implements Wiring {
     @Override
     public void close() {
         allocators.close();
+        memberClient.close();
     }
 
     private static OptionalLong memberIdOf(Bytes leaderValue) {

@@ -52,6 +52,6 @@ final class ProxyLauncher {
                                 proxy.dial(),
                                 proxy.write(),
                                 proxy.read()));
-        return ProxyNode.start(settings, initialPeerUrls);
+        return ProxyNode.start(settings, initialPeerUrls, () -> new Discovery(config).peerUrls());
     }
 }

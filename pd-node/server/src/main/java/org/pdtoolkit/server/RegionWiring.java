@@ -1,5 +1,6 @@
 package org.pdtoolkit.server;
 
+import io.grpc.ServerInterceptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -9,7 +10,8 @@ import org.pdtoolkit.cluster.region.BucketReports;
 import org.pdtoolkit.cluster.region.HotRegionStorage;
 import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.config.ConfigLoader;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.Destination;
+import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.BackgroundPool;
@@ -20,6 +22,7 @@ import org.pdtoolkit.pdapi.grpc.region.HeartbeatStreams;
 import org.pdtoolkit.pdapi.grpc.region.RegionCalls;
 import org.pdtoolkit.pdapi.grpc.region.RegionQueryMetrics;
 import org.pdtoolkit.pdapi.grpc.region.RegionSyncClient;
+import org.pdtoolkit.pdapi.grpc.region.StoreReconnects;
 import org.pdtoolkit.pdapi.grpc.region.SyncCalls;
 import org.pdtoolkit.pdapi.http.member.RaftEndpoints;
 import org.pdtoolkit.pdapi.http.member.ReadyEndpoints;
@@ -48,6 +51,8 @@ final class RegionWiring implements Wiring {
     private final HistoryWiring history;
     private final RegionQueryMetrics queries = new RegionQueryMetrics();
     private final RegionSyncClient follower;
+    private final MemberConnections relay;
+    private final StoreReconnects reconnects;
     private final HotRegionStorage hotHistory;
     private final BackgroundPool scans =
             new BackgroundPool("region-scan", BackgroundPool.halfOfProcessors(2), SCANS_QUEUED_MAX);
@@ -72,7 +77,7 @@ final class RegionWiring implements Wiring {
                         cluster.history(),
                         node.config().name(),
                         NodeAddresses.strings(node.config().advertiseClientUrls()),
-                        new MemberChannels(node.tls()));
+                        node.members().connections("region sync"));
         hotHistory =
                 new HotRegionStorage(
                         cluster.scheduling(),
@@ -81,6 +86,15 @@ final class RegionWiring implements Wiring {
                         node.config().dataDir(),
                         SystemClock.INSTANCE,
                         history.queries().executor());
+        relay = node.members().forwarding("member list");
+        reconnects =
+                new StoreReconnects(
+                        cluster.streams(),
+                        node.runtime().consensus(),
+                        urls ->
+                                relay.to(
+                                        Destination.anyMember(
+                                                node.runtime().raftClusterId(), urls)));
         queries.register(node.metrics());
         node.runtime().reportRegions(this::holdsRegions);
     }
@@ -136,6 +150,11 @@ final class RegionWiring implements Wiring {
     }
 
     @Override
+    public List<ServerInterceptor> interceptors() {
+        return List.of(reconnects);
+    }
+
+    @Override
     public List<HttpEndpoints> endpoints() {
         PdCluster bootstrap = placement.cluster();
         PdScheduling scheduling = cluster.scheduling();
@@ -186,6 +205,7 @@ final class RegionWiring implements Wiring {
                 Duration.ofMillis(SyncCalls.KEEP_ALIVE_MILLIS), cluster.syncCalls()::keepAlive);
         threads.every(Duration.ofMillis(RegionSyncClient.TICK_MILLIS), this::syncRegions);
         threads.every(HOT_HISTORY_INTERVAL, hotHistory::tick);
+        threads.every(Duration.ofMillis(StoreReconnects.TICK_MILLIS), reconnects::tick);
     }
 
     private void syncRegions() {
@@ -196,7 +216,17 @@ final class RegionWiring implements Wiring {
     }
 
     @Override
+    public void beforeExit(boolean removed) {
+        try {
+            reconnects.awaitStores(removed);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
     public void close() {
+        relay.close();
         follower.close();
         scans.close();
     }

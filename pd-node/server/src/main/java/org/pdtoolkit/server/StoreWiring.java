@@ -13,7 +13,6 @@ import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.store.BootstrapCalls;
 import org.pdtoolkit.pdapi.grpc.store.StoreCalls;
 import org.pdtoolkit.pdapi.grpc.tso.ClusterTimestampCalls;
-import org.pdtoolkit.pdapi.http.MemberClient;
 import org.pdtoolkit.pdapi.http.store.LimitEndpoints;
 import org.pdtoolkit.pdapi.http.store.LimitSceneEndpoints;
 import org.pdtoolkit.pdapi.http.store.MinResolvedTsEndpoints;
@@ -23,6 +22,7 @@ import org.pdtoolkit.pdapi.http.store.StoreEndpoints;
 import org.pdtoolkit.pdapi.http.store.StoreMaintenanceEndpoints;
 import org.pdtoolkit.pdapi.http.store.TrendEndpoints;
 import org.pdtoolkit.pdapi.storeconfig.StoreConfigSync;
+import org.pdtoolkit.pdapi.storeconfig.StoreStatusClient;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.driver.PlacementDriver;
@@ -42,7 +42,7 @@ final class StoreWiring implements Wiring {
         this.node = node;
         this.placement = placement;
         this.cluster = cluster;
-        configSync = new StoreConfigSync(cluster.scheduling(), new MemberClient(node.tls()));
+        configSync = new StoreConfigSync(cluster.scheduling(), new StoreStatusClient(node.tls()));
     }
 
     @Override

@@ -70,6 +70,12 @@ interface Wiring extends AutoCloseable {
     default void stop() {}
 
     /**
+     * Runs when the member no longer leads and its client port is still open. Blocks for a bounded
+     * time. After a removal it runs on any thread, without {@link #stop} and {@link #close}.
+     */
+    default void beforeExit(boolean removed) {}
+
+    /**
      * Releases resources, after the ports and the Raft member have stopped, before the storage
      * closes.
      */

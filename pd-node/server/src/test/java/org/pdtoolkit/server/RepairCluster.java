@@ -22,7 +22,9 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.member.start.RepairState;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.Destination;
+import org.pdtoolkit.net.member.MemberConnections;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tools.storage.Tool;
@@ -109,11 +111,14 @@ final class RepairCluster implements AutoCloseable {
         return Await.success(
                 "a response of " + name,
                 () -> {
-                    try (MemberChannels channels =
-                            new MemberChannels(TlsSettings.toClientPorts(config))) {
+                    try (MemberConnections channels =
+                            MemberDialer.ofClient(TlsSettings.toClientPorts(config))
+                                    .connections("test")) {
                         return call.apply(
                                 ClientInterceptors.intercept(
-                                        channels.to(config.clientUrls().get(0).toString()),
+                                        channels.to(
+                                                Destination.at(
+                                                        config.clientUrls().get(0).toString())),
                                         MetadataUtils.newAttachHeadersInterceptor(headers)));
                     }
                 },

@@ -2,6 +2,7 @@ package org.pdtoolkit.cluster.history;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
@@ -40,6 +41,21 @@ public record HistoryEvent(
         String text = "member " + name + " " + change;
         return new HistoryEvent(
                 timeMillis, EventKind.MEMBER, text, List.of(), List.of(), List.of(), fields, 0);
+    }
+
+    /** Returns the event at the end of a period in which the leader served no timestamps. */
+    public static HistoryEvent ofOutage(long timeMillis, String name, long millis, String cause) {
+        Map<String, String> fields =
+                Map.of("member", name, "outage_ms", Long.toString(millis), "cause", cause);
+        String text =
+                String.format(
+                        Locale.ROOT,
+                        "leader %s served no timestamps for the last %.1f s: %s",
+                        name,
+                        millis / 1_000.0,
+                        cause);
+        return new HistoryEvent(
+                timeMillis, EventKind.LEADER, text, List.of(), List.of(), List.of(), fields, 0);
     }
 
     /** The key range of a region. An empty end key is the end of the key space. */

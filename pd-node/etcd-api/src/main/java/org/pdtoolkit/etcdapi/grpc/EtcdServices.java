@@ -4,13 +4,12 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import org.pdtoolkit.kv.EtcdKv;
 import org.pdtoolkit.net.auth.PasswordHasher;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberConnections;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.port.WaitingCalls;
-import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.net.work.BackgroundPool;
 
 /**
@@ -31,7 +30,7 @@ public final class EtcdServices implements AutoCloseable {
     private final ReadPool reads;
     private final BackgroundPool maintenance;
     private final RequireLeaderInterceptor leader;
-    private final MemberChannels channels;
+    private final MemberConnections channels;
     private final PasswordHasher passwords;
     private final EtcdKv store;
     private final AuthInterceptor access;
@@ -43,15 +42,14 @@ public final class EtcdServices implements AutoCloseable {
      * @param timer runs short periodic tasks, such as leader checks
      * @param tls this node's TLS files, for calls to the leader
      */
-    public EtcdServices(
-            EtcdBackend backend, ScheduledExecutorService timer, Optional<TlsFiles> tls) {
+    public EtcdServices(EtcdBackend backend, ScheduledExecutorService timer, MemberDialer members) {
         ResponseHeaders headers = new ResponseHeaders(backend.clusterId(), backend.consensus());
         store = new CallerScopedKv(backend.kv());
         reads = new ReadPool(store);
         maintenance = new BackgroundPool("maintenance", MAINTENANCE_THREADS, MAINTENANCE_QUEUE_MAX);
         leader =
                 new RequireLeaderInterceptor(backend.consensus(), backend.electionTimeout(), timer);
-        channels = new MemberChannels(tls);
+        channels = members.connections("leases");
         LeaderCalls toLeader =
                 new LeaderCalls(backend.consensus(), channels, timer, backend.requestTimeout());
         ForwardedCallInterceptor leaderOnly = new ForwardedCallInterceptor(backend.consensus());

@@ -13,7 +13,7 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
@@ -27,12 +27,12 @@ final class LeaderCalls {
     private static final int PAUSE_MILLIS = 50;
 
     private final Consensus consensus;
-    private final MemberChannels channels;
+    private final MemberConnections channels;
     private final Retry retry;
 
     LeaderCalls(
             Consensus consensus,
-            MemberChannels channels,
+            MemberConnections channels,
             ScheduledExecutorService timer,
             Duration requestTimeout) {
         this.consensus = consensus;
@@ -67,12 +67,7 @@ final class LeaderCalls {
         }
 
         private CompletionStage<Optional<T>> attempt() {
-            CompletableFuture<T> asked = null;
-            try {
-                asked = send();
-            } catch (IllegalArgumentException unusableUrl) {
-                // Treat an invalid leader URL like a missing leader.
-            }
+            CompletableFuture<T> asked = send();
             lastReason = asked == null ? KvError.NO_LEADER : KvError.TIMEOUT;
             return asked == null
                     ? Retry.again()
@@ -92,7 +87,7 @@ final class LeaderCalls {
             }
             for (Member member : consensus.members()) {
                 if (member.id() == leader && !member.clientUrls().isEmpty()) {
-                    return there.apply(channels.to(member.clientUrls()));
+                    return there.apply(channels.to(member));
                 }
             }
             return null;

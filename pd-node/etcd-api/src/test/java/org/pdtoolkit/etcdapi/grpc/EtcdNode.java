@@ -31,6 +31,7 @@ import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StoreBounds;
 import org.pdtoolkit.net.auth.PasswordHasher;
 import org.pdtoolkit.net.auth.SimpleTokens;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.tests.support.Await;
@@ -82,7 +83,7 @@ final class EtcdNode implements AutoCloseable {
                         QUOTA_BYTES,
                         access(runtime.auth()),
                         runtime.alarms());
-        services = new EtcdServices(backend, timer, Optional.empty());
+        services = new EtcdServices(backend, timer, MemberDialer.ofClient(Optional.empty()));
         local = LocalServices.open(services.services(), List.of());
         port =
                 ClientPorts.open(

@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -37,6 +39,9 @@ public final class BackendCatalog {
 
     /** The system property in which the launcher passes the plugin directory. */
     private static final String PLUGIN_DIRECTORY = "pd.plugin.dir";
+
+    /** The backends that were found. An upgrade may since have replaced their jars. */
+    private static final Map<String, StorageProvider> FOUND = new ConcurrentHashMap<>();
 
     private static List<Entry> installed;
 
@@ -75,6 +80,11 @@ public final class BackendCatalog {
      * with a built-in backend runs no code of any other jar.
      */
     static Optional<StorageProvider> find(String name) {
+        return Optional.ofNullable(
+                FOUND.computeIfAbsent(name, absent -> search(name).orElse(null)));
+    }
+
+    private static Optional<StorageProvider> search(String name) {
         for (Path source : classPath()) {
             for (Entry entry : declaredIn(source, BackendCatalog.class.getClassLoader())) {
                 if (entry.name().equals(name) && entry.provider().isPresent()) {

@@ -354,7 +354,7 @@ public final class ConsensusLoop implements Worker {
     /** Transfers leadership away from a stuck member, if a voter would do better. */
     private void transferIfStuck() {
         Status.PeerProgress heir = stalls.isStuck() && mayLead() ? followers.steadyHeir() : null;
-        if (heir != null) {
+        if (stalls.isTransferDue(heir == null ? 0 : heir.id())) {
             LOG.warn(
                     "this leader is stuck, transferring leadership: to={}",
                     apply.nameOf(heir.id()));

@@ -39,12 +39,24 @@ public final class StallDetector {
         }
     }
 
+    /** Learns that this leader will hand over at the next tick, because a thread is stuck. */
+    public interface TransferListener {
+        /** Runs on the consensus thread, and must not block. It may propose a write. */
+        void beforeTransfer(long heir, String thread, long stalledMillis);
+    }
+
     private final List<Watched> threads = new CopyOnWriteArrayList<>();
     private final int tickMillis;
     private final long stuckMillis;
 
     /** The longest current stall of a watched thread. */
     private volatile long stalledMillis;
+
+    private volatile String longestStalled = "";
+    private volatile TransferListener listener = (heir, thread, millis) -> {};
+
+    /** The member of which the listener was told at the last tick. Only the consensus thread. */
+    private long announcedHeir;
 
     StallDetector(RuntimeOptions options) {
         tickMillis = options.tickMillis();
@@ -60,6 +72,10 @@ public final class StallDetector {
      */
     public void watch(String name, LongSupplier steps) {
         threads.add(new Watched(name, steps));
+    }
+
+    public void onTransfer(TransferListener told) {
+        listener = told;
     }
 
     void tick() {
@@ -79,7 +95,10 @@ public final class StallDetector {
             } else if (before >= stuckMillis && !stalled) {
                 LOG.info("a stuck thread runs again: thread={} stalled={}ms", thread.name, before);
             }
-            longest = Math.max(longest, thread.stalledMillis);
+            if (thread.stalledMillis > longest) {
+                longest = thread.stalledMillis;
+                longestStalled = thread.name;
+            }
         }
         stalledMillis = longest;
     }
@@ -92,6 +111,21 @@ public final class StallDetector {
     /** Returns whether this member should give up the leadership. */
     boolean isStuck() {
         return stalledMillis >= stuckMillis;
+    }
+
+    /**
+     * Returns whether to transfer the leadership to {@code heir} now. The listener gets one tick
+     * before that, because a transfer blocks proposals.
+     *
+     * @param heir 0 if no transfer is wanted
+     */
+    boolean isTransferDue(long heir) {
+        boolean due = heir != 0 && heir == announcedHeir;
+        announcedHeir = due ? 0 : heir;
+        if (announcedHeir != 0) {
+            listener.beforeTransfer(heir, longestStalled, stalledMillis);
+        }
+        return due;
     }
 
     boolean hasProgressedWithin(long nanos) {

@@ -108,6 +108,12 @@ public final class PeerTraffic {
         return Map.copyOf(peers);
     }
 
+    /** Returns whether a member is a current peer without a connection. */
+    public boolean isDisconnected(long peer) {
+        Peer known = peers.get(peer);
+        return known != null && !known.isConnected();
+    }
+
     void open(long peer) {
         peers.put(peer, new Peer());
     }

@@ -48,7 +48,7 @@ import org.pdtoolkit.raft.MessageType;
 /** Carries Raft messages between members over TCP. The handler is called on network threads. */
 public final class PeerTransport implements PeerNetwork {
     private static final Logger LOG = LogManager.getLogger(PeerTransport.class);
-    private static final int CONNECTIONS_MAX = 1_000;
+    private static final int CONNECTIONS_MAX = OpenFiles.PROCESS.peerConnections();
     private static final int STOP_SECONDS = 2;
 
     /**

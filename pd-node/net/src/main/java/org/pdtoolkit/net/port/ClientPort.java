@@ -11,6 +11,7 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslContext;
@@ -189,7 +190,11 @@ public final class ClientPort implements AutoCloseable {
         PortLimits limits = setup.limits();
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(listen.get(0), PortNegotiator.credentials(setup))
-                        .channelType(loops.channelType())
+                        .channelFactory(
+                                () ->
+                                        ConnectionBudget.PROCESS.guard(
+                                                new ReflectiveChannelFactory<>(loops.channelType())
+                                                        .newChannel()))
                         .bossEventLoopGroup(loops.boss())
                         .workerEventLoopGroup(loops.workers())
                         .withOption(ChannelOption.SO_BACKLOG, BACKLOG)

@@ -17,29 +17,28 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.net.work.BackgroundPool;
+import org.pdtoolkit.net.tls.TlsContexts;
+import org.pdtoolkit.units.DnsNames;
 
 /**
  * The JDK's HTTP/1.1 client, created on first use because loading its classes would slow down
  * start-up. Redirects are not followed unless the options say so.
  *
  * <p>The JDK connects only to the first address of a host name, and rejects names such as {@code
- * tidb_pd_1}. This class reaches the other addresses by putting them into the URL. The name stays
- * in the Host header, and in the TLS server name, against which the certificate is verified.
+ * tidb_pd_1} or, under TLS, {@code pd1.example.com.}. This class reaches the other addresses by
+ * putting them into the URL. The name stays in the Host header, and in the TLS server name, against
+ * which the certificate is verified.
  *
  * <p>Thread-safe. The first request blocks while the client is created.
  */
 public final class LazyHttpClient {
     private static final Pattern URL =
             Pattern.compile("(https?://)(\\[[^]]*]|[^:/?]+)(:\\d+)?([/?].*)?");
-
-    private static final BackgroundPool LOOKUPS = new BackgroundPool("http-names", 4, 10_000);
 
     static {
         // Takes effect only before the JDK's client is first used.
@@ -94,15 +93,62 @@ public final class LazyHttpClient {
         URI uri = URI.create(url);
         Matcher parts = URL.matcher(url);
         HttpClient client = client("");
-        if (!parts.matches()
-                || NetUtil.isValidIpV4Address(parts.group(2))
-                || parts.group(2).startsWith("[")
-                || client.proxy().isPresent()) {
+        if (!parts.matches() || isLiteral(parts.group(2)) || client.proxy().isPresent()) {
             return DetachedResponse.send(client, request.uri(uri).build(), body);
         }
-        Exchange<T> exchange = new Exchange<>(uri, parts.toMatchResult(), request, body);
-        LOOKUPS.execute(() -> exchange.start(names), exchange.result);
+        Exchange<T> exchange = new Exchange<>(uri, parts.group(2), request, body);
+        Outbound.LOOKUPS.execute(() -> exchange.start(names), exchange.result);
         return exchange.result;
+    }
+
+    /**
+     * Sends a request to one address of the URL's host. Cancelling the future closes the
+     * connection.
+     *
+     * @throws IllegalArgumentException if the URL is malformed
+     */
+    public <T> CompletableFuture<HttpResponse<T>> sendTo(
+            InetAddress address,
+            String url,
+            HttpRequest.Builder request,
+            HttpResponse.BodyHandler<T> body) {
+        URI uri = URI.create(url);
+        Matcher parts = URL.matcher(url);
+        HttpClient plain = client("");
+        if (!parts.matches() || isLiteral(parts.group(2))) {
+            return DetachedResponse.send(plain, request.copy().uri(uri).build(), body);
+        }
+        String literal = address.getHostAddress();
+        HttpRequest.Builder addressed =
+                request.copy()
+                        .uri(
+                                URI.create(
+                                        parts.group(1)
+                                                + (literal.contains(":")
+                                                        ? "[" + literal + "]"
+                                                        : literal)
+                                                + url.substring(parts.end(2))));
+        try {
+            addressed.setHeader("Host", uri.getRawAuthority());
+        } catch (IllegalArgumentException restricted) {
+            // The JDK's client was used before this class. Only --host-whitelist needs the name.
+        }
+        return DetachedResponse.send(
+                uri.getScheme().equals("https") ? client(parts.group(2)) : plain,
+                addressed.build(),
+                body);
+    }
+
+    private static boolean isLiteral(String host) {
+        return NetUtil.isValidIpV4Address(host) || host.startsWith("[");
+    }
+
+    /** Returns whether the JDK's client accepts the host name of a URL. */
+    private static boolean isUsable(URI uri) {
+        String host = uri.getHost();
+        return host != null
+                && (!uri.getScheme().equals("https")
+                        || (!host.endsWith(".") && !DnsNames.isRejectedByJdk(host)));
     }
 
     private synchronized HttpClient client(String serverName) {
@@ -115,9 +161,14 @@ public final class LazyHttpClient {
                                     .connectTimeout(connectTimeout);
                     options.accept(builder);
                     if (!name.isEmpty()) {
-                        SSLParameters parameters = clients.get("").sslParameters();
-                        parameters.setServerNames(List.of(new SNIHostName(name)));
-                        builder.sslParameters(parameters);
+                        HttpClient plain = clients.get("");
+                        SSLParameters parameters = plain.sslParameters();
+                        if (!DnsNames.isRejectedByJdk(name)) {
+                            parameters.setServerNames(
+                                    List.of(new SNIHostName(DnsNames.withoutFinalDot(name))));
+                        }
+                        builder.sslParameters(parameters)
+                                .sslContext(TlsContexts.forHost(plain.sslContext(), name));
                     }
                     return builder.build();
                 });
@@ -127,7 +178,7 @@ public final class LazyHttpClient {
     private final class Exchange<T> {
         final CompletableFuture<HttpResponse<T>> result = new CompletableFuture<>();
         private final URI uri;
-        private final MatchResult parts;
+        private final String host;
         private final HttpRequest.Builder request;
         private final HttpResponse.BodyHandler<T> body;
         private final List<InetAddress> untried = new ArrayList<>();
@@ -137,21 +188,21 @@ public final class LazyHttpClient {
 
         Exchange(
                 URI uri,
-                MatchResult parts,
+                String host,
                 HttpRequest.Builder request,
                 HttpResponse.BodyHandler<T> body) {
             this.uri = uri;
-            this.parts = parts;
+            this.host = host;
             this.request = request;
             this.body = body;
         }
 
         void start(HostResolver names) {
             try {
-                untried.addAll(List.of(names.addresses(parts.group(2))));
+                untried.addAll(List.of(names.addresses(host)));
             } catch (UnknownHostException e) {
                 result.completeExceptionally(
-                        new ConnectException("unknown host " + parts.group(2)).initCause(e));
+                        new ConnectException("unknown host " + host).initCause(e));
                 return;
             }
             first = untried.get(0);
@@ -167,10 +218,10 @@ public final class LazyHttpClient {
             CompletableFuture<HttpResponse<T>> attempt;
             try {
                 attempt =
-                        address.equals(first) && uri.getHost() != null
+                        address.equals(first) && isUsable(uri)
                                 ? DetachedResponse.send(
                                         client(""), request.copy().uri(uri).build(), body)
-                                : sendTo(address);
+                                : sendTo(address, uri.toString(), request, body);
             } catch (IllegalArgumentException e) {
                 result.completeExceptionally(e);
                 return;
@@ -195,30 +246,10 @@ public final class LazyHttpClient {
                         }
                     });
         }
-
-        private CompletableFuture<HttpResponse<T>> sendTo(InetAddress address) {
-            String literal = address.getHostAddress();
-            String url =
-                    parts.group(1)
-                            + (literal.contains(":") ? "[" + literal + "]" : literal)
-                            + uri.toString().substring(parts.end(2));
-            HttpRequest.Builder addressed = request.copy().uri(URI.create(url));
-            try {
-                addressed.setHeader("Host", uri.getRawAuthority());
-            } catch (IllegalArgumentException restricted) {
-                // The JDK's client was used before this class. Only --host-whitelist needs the
-                // name.
-            }
-            // A name that URI rejects is no valid server name either, so the certificate must list
-            // the address.
-            boolean named = uri.getScheme().equals("https") && uri.getHost() != null;
-            String serverName = named ? uri.getHost().replaceFirst("\\.$", "") : "";
-            return DetachedResponse.send(client(serverName), addressed.build(), body);
-        }
     }
 
     /** Returns whether a request failed because no connection could be opened. */
-    public static boolean nothingWasSent(Throwable failure) {
+    static boolean nothingWasSent(Throwable failure) {
         Throwable cause = KvException.unwrapped(failure);
         return cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException;
     }

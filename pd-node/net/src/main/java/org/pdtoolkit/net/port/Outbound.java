@@ -5,14 +5,16 @@ import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.net.work.BackgroundPool;
 
 /**
  * Prepares outgoing connections. All gRPC channels to other processes start here, so that they
@@ -24,6 +26,9 @@ import org.pdtoolkit.kv.group.MemberUrl;
 public final class Outbound {
     private static final String SCHEME = "host";
 
+    /** The threads that look up host names, which blocks. */
+    static final BackgroundPool LOOKUPS = new BackgroundPool("host-names", 8, 10_000);
+
     private Outbound() {}
 
     /**
@@ -32,14 +37,38 @@ public final class Outbound {
     public static NettyChannelBuilder grpc(MemberUrl url) {
         return isHost(url)
                 ? intercept(NettyChannelBuilder.forAddress(url.host(), url.port()))
-                : grpc(new Resolvers(url));
+                : grpc(new Resolvers(url, () -> resolve(url.host())));
     }
 
-    /** Returns a builder for a channel that gets its addresses from its own resolver. */
+    /** Returns a builder for a channel to one address of the URL's host. */
+    public static NettyChannelBuilder grpc(MemberUrl url, InetAddress address) {
+        return grpc(new Resolvers(url, () -> CompletableFuture.completedFuture(List.of(address))));
+    }
+
+    /** Looks up a host on another thread. Fails with the status UNAVAILABLE if it is unknown. */
+    public static CompletableFuture<List<InetAddress>> resolve(String host) {
+        InetAddress literal =
+                host.contains("%") ? null : NetUtil.createInetAddressFromIpAddressString(host);
+        if (literal != null) {
+            return CompletableFuture.completedFuture(List.of(literal));
+        }
+        return LOOKUPS.submit(
+                () -> {
+                    try {
+                        return List.of(InetAddress.getAllByName(host));
+                    } catch (UnknownHostException e) {
+                        throw Status.UNAVAILABLE
+                                .withDescription("unknown host " + host)
+                                .withCause(e)
+                                .asRuntimeException();
+                    }
+                });
+    }
+
     // Use the deprecated nameResolverFactory method, because no other method sets a resolver for a
     // single channel.
     @SuppressWarnings("deprecation")
-    public static NettyChannelBuilder grpc(NameResolver.Factory resolvers) {
+    private static NettyChannelBuilder grpc(NameResolver.Factory resolvers) {
         return intercept(NettyChannelBuilder.forTarget(resolvers.getDefaultScheme() + ":///"))
                 .nameResolverFactory(resolvers);
     }
@@ -54,72 +83,60 @@ public final class Outbound {
 
     private static final class Resolvers extends NameResolver.Factory {
         private final MemberUrl url;
+        private final Supplier<CompletableFuture<List<InetAddress>>> lookup;
 
-        Resolvers(MemberUrl url) {
+        Resolvers(MemberUrl url, Supplier<CompletableFuture<List<InetAddress>>> lookup) {
             this.url = url;
+            this.lookup = lookup;
         }
 
         @Override
         public NameResolver newNameResolver(URI target, NameResolver.Args arguments) {
-            return new Resolver(url, arguments.getOffloadExecutor());
+            return new Resolver();
         }
 
         @Override
         public String getDefaultScheme() {
             return SCHEME;
         }
-    }
 
-    /** Resolves the host with the system resolver, and again after each connection failure. */
-    private static final class Resolver extends NameResolver {
-        private final MemberUrl url;
-        private final Executor executor;
-        private Listener2 listener;
+        /** Looks up the host at the start, and again after each connection failure. */
+        private final class Resolver extends NameResolver {
+            private Listener2 listener;
 
-        Resolver(MemberUrl url, Executor executor) {
-            this.url = url;
-            this.executor = executor;
+            @Override
+            public String getServiceAuthority() {
+                return url.host() + ":" + url.port();
+            }
+
+            @Override
+            public void start(Listener2 told) {
+                listener = told;
+                refresh();
+            }
+
+            @Override
+            public void refresh() {
+                CompletableFuture<?> unused = lookup.get().whenComplete(this::deliver);
+            }
+
+            private void deliver(List<InetAddress> addresses, Throwable failure) {
+                StatusOr<List<EquivalentAddressGroup>> found =
+                        failure != null
+                                ? StatusOr.fromStatus(Status.fromThrowable(failure))
+                                : StatusOr.fromValue(
+                                        addresses.stream()
+                                                .map(
+                                                        address ->
+                                                                new InetSocketAddress(
+                                                                        address, url.port()))
+                                                .map(EquivalentAddressGroup::new)
+                                                .toList());
+                listener.onResult(ResolutionResult.newBuilder().setAddressesOrError(found).build());
+            }
+
+            @Override
+            public void shutdown() {}
         }
-
-        @Override
-        public String getServiceAuthority() {
-            return url.host() + ":" + url.port();
-        }
-
-        @Override
-        public void start(Listener2 told) {
-            listener = told;
-            refresh();
-        }
-
-        @Override
-        public void refresh() {
-            executor.execute(
-                    () -> {
-                        StatusOr<List<EquivalentAddressGroup>> found;
-                        try {
-                            found =
-                                    StatusOr.fromValue(
-                                            Stream.of(InetAddress.getAllByName(url.host()))
-                                                    .map(
-                                                            address ->
-                                                                    new InetSocketAddress(
-                                                                            address, url.port()))
-                                                    .map(EquivalentAddressGroup::new)
-                                                    .toList());
-                        } catch (UnknownHostException e) {
-                            found =
-                                    StatusOr.fromStatus(
-                                            Status.UNAVAILABLE
-                                                    .withDescription("unknown host " + url.host())
-                                                    .withCause(e));
-                        }
-                        listener.onResult(
-                                ResolutionResult.newBuilder().setAddressesOrError(found).build());
-                    });
-        }
-
-        @Override
-        public void shutdown() {}
     }
 }

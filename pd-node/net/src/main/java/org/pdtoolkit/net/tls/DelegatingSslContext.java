@@ -6,6 +6,7 @@ import java.net.Socket;
 import java.security.KeyManagementException;
 import java.security.SecureRandom;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLContextSpi;
@@ -16,6 +17,7 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
+import org.pdtoolkit.units.DnsNames;
 
 /**
  * An {@link SSLContext} that delegates each handshake to the current context, so that long-lived
@@ -27,14 +29,29 @@ final class DelegatingSslContext extends SSLContext {
      */
     DelegatingSslContext(Supplier<SSLContext> current, boolean calls, TlsRules rules) {
         super(
-                new Spi(current, calls, rules),
+                new Spi(current, calls, rules, UnaryOperator.identity()),
                 current.get().getProvider(),
                 current.get().getProtocol());
     }
 
     /** Creates a context for outgoing connections that calls {@code lazy} only when it is used. */
     DelegatingSslContext(Supplier<SSLContext> lazy) {
-        super(new Spi(lazy, true, TlsRules.NONE), null, "TLS");
+        this(lazy, UnaryOperator.identity());
+    }
+
+    /** Like the former, but verifies certificates for the host that {@code expected} returns. */
+    DelegatingSslContext(Supplier<SSLContext> lazy, UnaryOperator<String> expected) {
+        super(new Spi(lazy, true, TlsRules.NONE, expected), null, "TLS");
+    }
+
+    /**
+     * Returns the name that the certificate must have. gRPC appends the port to a host that {@code
+     * URI} rejects.
+     */
+    private static String certificateName(String host) {
+        return host == null
+                ? null
+                : DnsNames.withoutFinalDot(host.replaceFirst("^([^:]+):\\d+$", "$1"));
     }
 
     private static final class Spi extends SSLContextSpi {
@@ -42,7 +59,14 @@ final class DelegatingSslContext extends SSLContext {
         private final boolean calls;
         private final TlsRules rules;
 
-        Spi(Supplier<SSLContext> current, boolean calls, TlsRules rules) {
+        private final UnaryOperator<String> expected;
+
+        Spi(
+                Supplier<SSLContext> current,
+                boolean calls,
+                TlsRules rules,
+                UnaryOperator<String> expected) {
+            this.expected = expected;
             this.current = current;
             this.calls = calls;
             this.rules = rules;
@@ -62,7 +86,8 @@ final class DelegatingSslContext extends SSLContext {
 
         @Override
         protected SSLEngine engineCreateSSLEngine(String host, int port) {
-            SSLEngine engine = current.get().createSSLEngine(host, port);
+            SSLEngine engine =
+                    current.get().createSSLEngine(certificateName(expected.apply(host)), port);
             if (calls) {
                 engine.setSSLParameters(checkingHost(applyRules(engine.getSSLParameters(), rules)));
             }
@@ -150,7 +175,8 @@ final class DelegatingSslContext extends SSLContext {
         @Override
         public Socket createSocket(Socket below, String host, int port, boolean closesBelow)
                 throws IOException {
-            return checking(factory().createSocket(below, host, port, closesBelow));
+            return checking(
+                    factory().createSocket(below, certificateName(host), port, closesBelow));
         }
 
         @Override

@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
+import org.pdtoolkit.units.DnsNames;
 
 /** Matches hosts against a certificate's subject alternative names. The common name is ignored. */
 final class HostNames {
@@ -22,15 +22,12 @@ final class HostNames {
     static boolean include(X509Certificate certificate, String host)
             throws CertificateParsingException {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
-        String wanted = host.toLowerCase(Locale.ROOT);
-        int dot = wanted.indexOf('.');
-        String anyInDomain = dot > 0 ? "*" + wanted.substring(dot) : wanted;
+
         for (List<?> name : all(certificate)) {
-            String text = name.get(1).toString().toLowerCase(Locale.ROOT);
+            String text = name.get(1).toString();
             boolean same =
                     address == null
-                            ? name.get(0).equals(DNS_NAME)
-                                    && (text.equals(wanted) || text.equals(anyInDomain))
+                            ? name.get(0).equals(DNS_NAME) && DnsNames.matches(text, host)
                             : name.get(0).equals(IP_ADDRESS)
                                     && Arrays.equals(
                                             address,

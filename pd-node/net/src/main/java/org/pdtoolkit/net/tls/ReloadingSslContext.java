@@ -201,7 +201,7 @@ final class ReloadingSslContext {
             chain = certificates.certificates();
         }
         try {
-            TrustManager[] trust = null;
+            TrustManager[] trust;
             if (sources.trustsAnybody()) {
                 trust = InsecureTrustManagerFactory.INSTANCE.getTrustManagers();
             } else if (sources.authority().isPresent()) {
@@ -215,6 +215,9 @@ final class ReloadingSslContext {
                                         ? Revocations.in(
                                                 sources.rules().revoked().get(), rest.remove(0))
                                         : Set.of());
+            } else {
+                // A null key store selects the system's CAs.
+                trust = RuleCheckingTrustManager.of(trustManagers(null), sources.rules(), Set.of());
             }
             SSLContext made = SSLContext.getInstance("TLS");
             made.init(keys, trust, null);

@@ -14,11 +14,12 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.pdtoolkit.net.tls.CertificateChecks.Usage;
+import org.pdtoolkit.units.DnsNames;
 
 /**
  * A trust manager that adds the checks of {@link TlsRules} to the JDK's certificate validation.
  *
- * <p>It also accepts server names with an underscore, which containers use and Go clients accept.
+ * <p>It also accepts server names that Go accepts, such as those of containers, with an underscore.
  * The JDK rejects every certificate for such a name.
  */
 final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
@@ -95,7 +96,7 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
             throws CertificateException {
         String host = engine.getPeerHost();
         try {
-            if (hasUnderscore(host)) {
+            if (DnsNames.isRejectedByJdk(host)) {
                 java.checkServerTrusted(chain, authType);
                 requireName(chain[0], host);
             } else {
@@ -115,7 +116,7 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
                         ? secure.getHandshakeSession().getPeerHost()
                         : null;
         try {
-            if (hasUnderscore(host)) {
+            if (DnsNames.isRejectedByJdk(host)) {
                 java.checkServerTrusted(chain, authType);
                 requireName(chain[0], host);
             } else {
@@ -152,10 +153,6 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
                                         + problem)
                 .map(message -> new CertificateException(message, rejection))
                 .orElse(rejection);
-    }
-
-    private static boolean hasUnderscore(String host) {
-        return host != null && host.indexOf('_') >= 0;
     }
 
     private static void requireName(X509Certificate certificate, String host)

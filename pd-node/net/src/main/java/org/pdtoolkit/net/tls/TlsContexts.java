@@ -120,6 +120,11 @@ public final class TlsContexts {
         }
     }
 
+    /** Returns a client context that verifies certificates for {@code host} at any address. */
+    public static SSLContext forHost(SSLContext context, String host) {
+        return new DelegatingSslContext(() -> context, address -> host);
+    }
+
     private static SSLContext systemDefault() {
         try {
             return SSLContext.getDefault();

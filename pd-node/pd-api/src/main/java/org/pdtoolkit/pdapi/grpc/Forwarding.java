@@ -1,6 +1,7 @@
 package org.pdtoolkit.pdapi.grpc;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -9,12 +10,10 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.auth.Credentials;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.port.ForwardedCall;
 import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.pdapi.access.EndpointTable;
@@ -32,15 +31,15 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
  *
  * <p>Runs on the network event loops and never blocks.
  */
-final class Forwarding implements ServerInterceptor {
+public final class Forwarding implements ServerInterceptor {
     static final Metadata.Key<String> HOST =
             Metadata.Key.of(PdServices.FORWARDED_HOST, Metadata.ASCII_STRING_MARSHALLER);
 
     private final PdLeadership leadership;
     private final long memberId;
-    private final MemberChannels channels;
+    private final MemberConnections channels;
 
-    Forwarding(PdLeadership leadership, long memberId, MemberChannels channels) {
+    Forwarding(PdLeadership leadership, long memberId, MemberConnections channels) {
         this.leadership = leadership;
         this.memberId = memberId;
         this.channels = channels;
@@ -73,9 +72,7 @@ final class Forwarding implements ServerInterceptor {
         if (leader.get().id() == memberId) {
             return next.startCall(call, headers);
         }
-        List<String> namedFirst =
-                Stream.concat(url.stream(), leader.get().clientUrls().stream()).distinct().toList();
-        return forward(call, headers, namedFirst);
+        return forward(call, headers, channels.to(leader.get()));
     }
 
     /** Returns this member if it leads but does not serve; its handlers decide whether to wait. */
@@ -103,19 +100,20 @@ final class Forwarding implements ServerInterceptor {
         };
     }
 
-    private <Q, A> ServerCall.Listener<Q> forward(
-            ServerCall<Q, A> call, Metadata headers, List<String> urls) {
+    /** Returns whether a member has forwarded the call, which must then make no further hop. */
+    public static boolean isForwarded(Metadata headers) {
+        return "".equals(headers.get(HOST));
+    }
+
+    /** Passes a call on to a member, with the caller's credentials. */
+    public static <Q, A> ServerCall.Listener<Q> forward(
+            ServerCall<Q, A> call, Metadata headers, Channel member) {
         CallOptions options = CallOptions.DEFAULT;
         Deadline deadline = Context.current().getDeadline();
         if (deadline != null) {
             options = options.withDeadline(deadline);
         }
-        ClientCall<Q, A> upstream;
-        try {
-            upstream = channels.to(urls).newCall(call.getMethodDescriptor(), options);
-        } catch (IllegalArgumentException unusable) {
-            return refuse(call, ErrorCatalogue.NOT_LEADER.status());
-        }
+        ClientCall<Q, A> upstream = member.newCall(call.getMethodDescriptor(), options);
         Metadata metadata = new Metadata();
         metadata.put(HOST, "");
         Credentials.copy(headers, metadata);

@@ -3,16 +3,15 @@ package org.pdtoolkit.pdapi.grpc;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import java.util.List;
-import java.util.Optional;
-import org.pdtoolkit.net.grpc.MemberChannels;
-import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.net.member.MemberConnections;
+import org.pdtoolkit.net.member.MemberDialer;
 
 /** Builds PD's gRPC services for the client port, including forwarding to the leader. */
 public final class PdServices implements AutoCloseable {
     /** The header with which a client asks a follower to forward its call to the leader. */
     public static final String FORWARDED_HOST = "pd-forwarded-host";
 
-    private final MemberChannels channels;
+    private final MemberConnections channels;
     private final Forwarding forwarding;
     private final List<BindableService> services;
 
@@ -21,14 +20,14 @@ public final class PdServices implements AutoCloseable {
      *
      * @param memberId the ID of this member
      * @param calls the handlers of all services
-     * @param tls this node's TLS files, used to connect to the leader
+     * @param members connects to the leader
      */
     public PdServices(
             CallAdmission admission,
             long memberId,
             List<? extends PdCalls> calls,
-            Optional<TlsFiles> tls) {
-        this.channels = MemberChannels.forForwarding(tls);
+            MemberDialer members) {
+        this.channels = members.forwarding("gRPC forwarding");
         this.forwarding = new Forwarding(admission.leadership(), memberId, channels);
         PdCallTable table = new PdCallTable(admission, forwarding);
         calls.forEach(group -> group.addTo(table));

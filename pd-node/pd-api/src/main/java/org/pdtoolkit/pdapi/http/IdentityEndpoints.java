@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.History;
+import org.pdtoolkit.net.member.FailingCalls;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
@@ -32,7 +33,8 @@ public final class IdentityEndpoints implements HttpEndpoints {
             long clusterId,
             List<String> peerUrls,
             List<String> clientUrls,
-            List<RefusedPeer> refusedPeers) {}
+            List<RefusedPeer> refusedPeers,
+            List<FailingCalls.Entry> failingCalls) {}
 
     private final Consensus consensus;
     private final Supplier<Identity> identity;
@@ -77,6 +79,17 @@ public final class IdentityEndpoints implements HttpEndpoints {
             write(json, "peer_urls", peer.urls());
             write(json, peer.history());
             json.writeStringField("reason", peer.reason());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeArrayFieldStart("failing_calls");
+        for (FailingCalls.Entry calls : self.failingCalls()) {
+            json.writeStartObject();
+            json.writeStringField("member_id", Long.toUnsignedString(calls.memberId()));
+            json.writeStringField("name", calls.name());
+            write(json, "calls", calls.purposes());
+            json.writeNumberField("seconds", calls.seconds());
+            json.writeStringField("error", calls.error());
             json.writeEndObject();
         }
         json.writeEndArray();

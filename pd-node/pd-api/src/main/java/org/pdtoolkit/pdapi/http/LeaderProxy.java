@@ -1,8 +1,6 @@
 package org.pdtoolkit.pdapi.http;
 
-import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLHandshakeException;
+import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.port.EndToEndHeaders;
 import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.HttpCall;
@@ -23,7 +22,6 @@ import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
-import org.pdtoolkit.net.tls.ClientUrls;
 import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.pdapi.access.Audit;
 import org.pdtoolkit.placement.PdLeadership;
@@ -139,8 +137,11 @@ final class LeaderProxy {
             if (call.field(Audit.REDIRECTOR).isPresent()) {
                 return done(refusal());
             }
-            List<String> urls = leadership.leader().map(client::urlsOf).orElse(List.of());
-            return urls.isEmpty() ? Retry.again() : send(urls, 0);
+            return leadership
+                    .leader()
+                    .filter(leader -> !leader.clientUrls().isEmpty())
+                    .map(this::send)
+                    .orElseGet(Retry::again);
         }
 
         private CompletionStage<Optional<HttpReply>> serve() {
@@ -175,27 +176,24 @@ final class LeaderProxy {
             return call.method().equals("GET") || call.method().equals("HEAD");
         }
 
-        private CompletionStage<Optional<HttpReply>> send(List<String> urls, int next) {
-            if (next == urls.size()) {
-                failure = notForwarded();
-                return Retry.again();
-            }
+        private CompletionStage<Optional<HttpReply>> send(Member leader) {
             CompletableFuture<HttpResponse<byte[]>> exchange;
             try {
-                exchange = client.send(urls.get(next) + escapeTarget(call.target()), request(call));
+                exchange = client.send(leader, escapeTarget(call.target()), request(call));
             } catch (IllegalArgumentException unusable) {
-                return send(urls, next + 1);
+                return done(notForwarded());
             }
             return exchange.handle(
-                            (response, error) -> {
-                                if (error != null && !isRead() && !wasNotSent(error)) {
-                                    return done(notForwarded());
-                                }
-                                return error != null || ClientUrls.isPlaintextRefusal(response)
-                                        ? send(urls, next + 1)
-                                        : accept(response);
-                            })
+                            (response, error) -> error == null ? accept(response) : onError(error))
                     .thenCompose(reply -> reply);
+        }
+
+        private CompletionStage<Optional<HttpReply>> onError(Throwable error) {
+            if (!isRead() && !MemberConnections.wasNotSent(error)) {
+                return done(notForwarded());
+            }
+            failure = notForwarded();
+            return Retry.again();
         }
 
         private CompletionStage<Optional<HttpReply>> accept(HttpResponse<byte[]> response) {
@@ -209,18 +207,6 @@ final class LeaderProxy {
 
     private static HttpReply notForwarded() {
         return HttpResponses.middlewareError(false, ErrorCatalogue.REDIRECT_FAILED);
-    }
-
-    /** Returns whether the exchange failed before the request, in its connection or handshake. */
-    private static boolean wasNotSent(Throwable error) {
-        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ConnectException
-                    || cause instanceof HttpConnectTimeoutException
-                    || cause instanceof SSLHandshakeException) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Returns whether a member has refused a forwarded request, without running it. */

@@ -13,7 +13,6 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.store.StoreConfigUpdater;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.work.BackgroundPool;
-import org.pdtoolkit.pdapi.http.MemberClient;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.store.StoreInfo;
 
@@ -42,7 +41,7 @@ public final class StoreConfigSync implements AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(StoreConfigSync.class);
 
     private final StoreConfigUpdater updater;
-    private final MemberClient client;
+    private final StoreStatusClient client;
     private final BackgroundPool requests = new BackgroundPool("store-config", 1, 1);
 
     // The sync in progress, or the last one. Only one sync runs at a time, so the mutable fields of
@@ -52,7 +51,7 @@ public final class StoreConfigSync implements AutoCloseable {
 
     private boolean failing;
 
-    public StoreConfigSync(PdScheduling cluster, MemberClient client) {
+    public StoreConfigSync(PdScheduling cluster, StoreStatusClient client) {
         this.updater = new StoreConfigUpdater(cluster);
         this.client = client;
     }

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.ClientPorts;
@@ -44,7 +45,7 @@ public final class CallsPort implements AutoCloseable {
                         CallAdmission.of(placement, placement, PdCallsOf.NO_WAIT),
                         1,
                         calls,
-                        Optional.empty());
+                        MemberDialer.ofClient(Optional.empty()));
         List<BindableService> all = new ArrayList<>(services.services());
         all.addAll(List.of(others));
         port =

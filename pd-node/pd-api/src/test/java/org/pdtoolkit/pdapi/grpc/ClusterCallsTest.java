@@ -40,6 +40,7 @@ import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
@@ -137,7 +138,7 @@ class ClusterCallsTest {
                                 new RegionCalls(
                                         checks, cluster, () -> false, queries, Runnable::run),
                                 new SplitCalls(new RegionSplits(cluster, placement, () -> false))),
-                        Optional.empty());
+                        MemberDialer.ofClient(Optional.empty()));
         port =
                 ClientPorts.open(
                         services.services(),

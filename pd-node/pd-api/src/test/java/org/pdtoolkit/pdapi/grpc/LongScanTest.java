@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.PortLimits;
@@ -112,13 +112,13 @@ class LongScanTest {
                         timer,
                         new TsoCounters(),
                         new TsoCalls.Tuning(fastPath, true),
-                        new MemberChannels(Optional.empty())::to);
+                        MemberDialer.ofClient(Optional.empty()).connections("test")::to);
         services =
                 new PdServices(
                         CallAdmission.of(placement, placement, PdCallsOf.NO_WAIT),
                         1,
                         List.of(regions, timestamps),
-                        Optional.empty());
+                        MemberDialer.ofClient(Optional.empty()));
         Set<String> direct =
                 fastPath ? Set.of("pdpb.PD/ScanRegions", "pdpb.PD/BatchScanRegions") : Set.of();
         PortServices content =

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.pdapi.grpc.member.IdCalls;
 import org.pdtoolkit.pdapi.grpc.member.MemberCalls;
 import org.pdtoolkit.pdapi.grpc.store.BootstrapCalls;
@@ -58,13 +58,13 @@ public final class PdCallsOf {
                                 timer,
                                 counters,
                                 new TsoCalls.Tuning(true, true),
-                                new MemberChannels(Optional.empty())::to),
+                                MemberDialer.ofClient(Optional.empty()).connections("test")::to),
                         new AllocatorCalls(placement, placement),
                         new IdCalls(placement),
                         new BootstrapCalls(
                                 placement,
                                 () -> 3,
                                 store -> CompletableFuture.completedFuture(null))),
-                Optional.empty());
+                MemberDialer.ofClient(Optional.empty()));
     }
 }

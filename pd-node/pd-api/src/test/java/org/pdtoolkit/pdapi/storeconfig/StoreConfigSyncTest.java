@@ -39,7 +39,6 @@ import org.pdtoolkit.cluster.store.StoreConfigJson;
 import org.pdtoolkit.cluster.store.StoreConfigRecords;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.net.support.Certificates;
-import org.pdtoolkit.pdapi.http.MemberClient;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.StoreConfig;
@@ -67,7 +66,8 @@ class StoreConfigSyncTest {
     private final List<HttpServer> servers = new ArrayList<>();
     private final List<Long> contacted = new CopyOnWriteArrayList<>();
     private final CountDownLatch testOver = new CountDownLatch(1);
-    private StoreConfigSync sync = new StoreConfigSync(leader, new MemberClient(Optional.empty()));
+    private StoreConfigSync sync =
+            new StoreConfigSync(leader, new StoreStatusClient(Optional.empty()));
 
     private static ScriptedScheduling member() {
         return new ScriptedScheduling(
@@ -268,7 +268,8 @@ class StoreConfigSyncTest {
         store(1, server, responding(() -> TIKV), Map.of());
         sync =
                 new StoreConfigSync(
-                        leader, new MemberClient(Optional.of(certificates.files(directory, true))));
+                        leader,
+                        new StoreStatusClient(Optional.of(certificates.files(directory, true))));
 
         awaitSync();
 
@@ -280,19 +281,19 @@ class StoreConfigSyncTest {
             delimiter = '|',
             textBlock =
                     """
-            "384MiB"    | "0KiB"
-            "256MiB"    | "-1MiB"
-            "256MiB"    | "8192PiB"
-            "384MiB"    | "2PiB"
-            "384MiB"    | "NaN"
-            "384MiB"    | 384
-            3840000     | -1
-            2560000     | 1e300
-            2560000     | 18446744073709551615
-            true        | "yes"
-            coprocessor | other
-            {"log"      | <html>
-            """)
+                    "384MiB"    | "0KiB"
+                    "256MiB"    | "-1MiB"
+                    "256MiB"    | "8192PiB"
+                    "384MiB"    | "2PiB"
+                    "384MiB"    | "NaN"
+                    "384MiB"    | 384
+                    3840000     | -1
+                    2560000     | 1e300
+                    2560000     | 18446744073709551615
+                    true        | "yes"
+                    coprocessor | other
+                    {"log"      | <html>
+                    """)
     void anInvalidValueIsNeitherStoredNorApplied(String valid, String invalid) throws IOException {
         String config = TIKV.replace(valid, invalid);
         store(1, responding(() -> config));

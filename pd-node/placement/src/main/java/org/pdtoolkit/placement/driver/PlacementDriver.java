@@ -36,11 +36,13 @@ import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.WriteDrain;
 import org.pdtoolkit.placement.cluster.ClusterIdLoader;
 import org.pdtoolkit.placement.election.CrossThreadService;
+import org.pdtoolkit.placement.election.ElectionHistory;
 import org.pdtoolkit.placement.election.LeaderService;
 import org.pdtoolkit.placement.election.LeaderWriter;
 import org.pdtoolkit.placement.election.OwnerThreadKv;
 import org.pdtoolkit.placement.id.IdPool;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.placement.tso.OutageDetector;
 import org.pdtoolkit.schedule.cluster.PeerIds;
 
 /**
@@ -274,6 +276,30 @@ public final class PlacementDriver
     @Override
     public boolean promoted() {
         return servingTerm != null && !isBypassed();
+    }
+
+    /**
+     * Tells the next leader why this one hands over. Needs no "cluster" thread, which may be stuck.
+     */
+    public void noteStuckTransfer(long heir, String thread, long stalledMillis) {
+        CompletableFuture<?> unused =
+                store.put(
+                        ElectionHistory.stuckNote(
+                                new KeyPath(clusterId()), heir, thread, stalledMillis));
+    }
+
+    /** Returns whether this member serves timestamps now. Thread-safe. */
+    public OutageDetector.State timestampState() {
+        ServingTerm current = servingTerm;
+        if (current == null) {
+            return OutageDetector.State.NOT_LEADER;
+        }
+        if (!current.serving()) {
+            return OutageDetector.State.UNCONFIRMED;
+        }
+        return current.oracle().isExhausted()
+                ? OutageDetector.State.EXHAUSTED
+                : OutageDetector.State.SERVING;
     }
 
     @Override

@@ -43,10 +43,13 @@ public final class ElectionHistory implements EventSink {
     static final String STOPPED = "stopped";
     static final String HANDED_OVER = "handed over: ";
 
-    /** The cause of a transfer that left no note: etcd's MoveLeader, a removal, a stuck thread. */
+    /** The cause of a transfer that left no note: etcd's MoveLeader, or a removal. */
     static final String MOVED = HANDED_OVER + "Raft leader transfer";
 
     private static final String GONE = "gone";
+
+    /** The start of the reason in a {@link #stuckNote}. */
+    static final String STUCK = "stuck thread ";
 
     private final OwnerThreadKv kv;
     private final Consensus consensus;
@@ -112,6 +115,14 @@ public final class ElectionHistory implements EventSink {
                 List.of(Op.Put.of(keys.leaderTransfer(), note)),
                 List.of(),
                 (result, error) -> written.complete(null));
+    }
+
+    /** Returns the write that tells the next leader that this one has failed. Thread-safe. */
+    public static Op.Put stuckNote(KeyPath keys, long heir, String thread, long stalledMillis) {
+        String reason = STUCK + thread + ", for " + stalledMillis / 1_000 + " s";
+        return Op.Put.of(
+                keys.leaderTransfer(),
+                Bytes.utf8(Long.toUnsignedString(heir) + SEPARATOR + reason));
     }
 
     /**

@@ -45,6 +45,7 @@ final class LeaderFailures {
         return cause.equals(ElectionHistory.STOPPED)
                 || cause.equals(ElectionHistory.MOVED)
                 || (cause.startsWith(ElectionHistory.HANDED_OVER)
+                        && !cause.startsWith(ElectionHistory.HANDED_OVER + ElectionHistory.STUCK)
                         && !cause.endsWith(LeaderElection.DISK_STALLED)
                         && !cause.endsWith(LeaderElection.CANNOT_START));
     }

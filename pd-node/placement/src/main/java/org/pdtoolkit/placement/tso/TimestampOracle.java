@@ -155,6 +155,11 @@ public final class TimestampOracle {
         return last >= timestamp;
     }
 
+    /** Returns whether {@link #allocate} fails until the upper bound is raised. */
+    public boolean isExhausted() {
+        return nextMillis() >= limitMillis;
+    }
+
     /** Returns the physical part of the next timestamp. */
     long nextMillis() {
         return Timestamps.physicalMillis(last + 1);

@@ -1,21 +1,16 @@
 package org.pdtoolkit.server.proxy;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.net.member.Destination;
 
 /**
  * The client URLs of the members, in the order in which the proxy tries them.
@@ -23,48 +18,28 @@ import org.pdtoolkit.kv.group.MemberUrl;
  * <p>Each refresh shuffles the order, so that several proxies spread their load over the members.
  * An unreachable endpoint is skipped for a while.
  *
- * <p>Thread-safe. Only {@link #update} blocks.
+ * <p>Thread-safe and non-blocking.
  */
 final class Endpoints {
     private final long failureWaitNanos;
     private final LongSupplier nanos;
     private final Random order;
     private final Predicate<String> preferred;
-    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
     private volatile List<Endpoint> all = List.of();
+
+    /** The id of the Raft cluster to which the endpoints must lead, or 0 if it is unknown. */
+    private volatile long clusterId;
 
     /** One client URL of a member. */
     static final class Endpoint {
         private final URI url;
-        private volatile List<InetSocketAddress> addresses;
+
         private volatile boolean failed;
         private volatile long failedAtNanos;
 
         Endpoint(URI url) {
             this.url = url;
-        }
-
-        /** Resolves the host name; may block. */
-        private Endpoint resolved() {
-            MemberUrl place = MemberUrl.of(url.toString());
-            try {
-                addresses =
-                        Stream.of(InetAddress.getAllByName(place.host()))
-                                .map(address -> new InetSocketAddress(address, place.port()))
-                                .toList();
-            } catch (UnknownHostException e) {
-                addresses = List.of(InetSocketAddress.createUnresolved(place.host(), place.port()));
-            }
-            return this;
-        }
-
-        List<InetSocketAddress> addresses() {
-            return addresses;
-        }
-
-        /** Returns the URL: scheme, host and port. */
-        URI url() {
-            return url;
         }
 
         @Override
@@ -106,9 +81,17 @@ final class Endpoints {
         return all.isEmpty();
     }
 
-    /** Returns whether any endpoint uses TLS. */
-    boolean secure() {
-        return all.stream().anyMatch(endpoint -> "https".equals(endpoint.url().getScheme()));
+    long clusterId() {
+        return clusterId;
+    }
+
+    void setClusterId(long id) {
+        clusterId = id;
+    }
+
+    /** Returns any member of the cluster that responds at one of these endpoints. */
+    Destination destination(List<Endpoint> chosen) {
+        return Destination.anyMember(clusterId, chosen.stream().map(Endpoint::toString).toList());
     }
 
     /** Marks an endpoint as failed, so that it is skipped until {@code failureWait} has passed. */
@@ -118,8 +101,7 @@ final class Endpoints {
     }
 
     /**
-     * Replaces the endpoints. An endpoint that remains keeps its failure state. Resolves host
-     * names, so it may block.
+     * Replaces the endpoints. An endpoint that remains keeps its failure state.
      *
      * @param urls URLs with a host and a port
      * @return whether the set of endpoints changed
@@ -132,31 +114,11 @@ final class Endpoints {
                     before.stream()
                             .filter(known -> known.url.equals(url))
                             .findFirst()
-                            .orElseGet(() -> new Endpoint(url))
-                            .resolved());
+                            .orElseGet(() -> new Endpoint(url)));
         }
         Collections.shuffle(next, order);
         next.sort(Comparator.comparing(endpoint -> !preferred.test(endpoint.toString())));
         all = List.copyOf(next);
-        boolean changed =
-                !next.stream()
-                        .collect(Collectors.toSet())
-                        .equals(before.stream().collect(Collectors.toSet()));
-        if (changed) {
-            listeners.forEach(Runnable::run);
-        }
-        return changed;
-    }
-
-    /**
-     * Registers a task to run whenever the set of endpoints changes, until {@link #removeListener}
-     * is called.
-     */
-    void onChange(Runnable task) {
-        listeners.add(task);
-    }
-
-    void removeListener(Runnable task) {
-        listeners.remove(task);
+        return !Set.copyOf(next).equals(Set.copyOf(before));
     }
 }

@@ -2,26 +2,21 @@ package org.pdtoolkit.server.proxy;
 
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
-import io.grpc.ConnectivityState;
+import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.HandlerRegistry;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.NameResolver;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerTransportFilter;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.ChannelOption;
-import java.net.URI;
-import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.net.member.MemberConnection;
+import org.pdtoolkit.net.member.MemberConnections;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.port.ForwardedCall;
 import org.pdtoolkit.net.port.ForwardedChain;
-import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.net.port.RawBytesMarshaller;
-import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.wire.ErrorCatalogue;
 
@@ -35,15 +30,18 @@ import org.pdtoolkit.wire.ErrorCatalogue;
  * <p>Runs on the network event loops and never blocks.
  */
 final class GrpcForwarder extends HandlerRegistry {
-    private static final Attributes.Key<Upstream> UPSTREAM =
+    private static final Attributes.Key<MemberConnection> UPSTREAM =
             Attributes.Key.create("org.pdtoolkit.server.proxy.upstream");
-    private static final int PING_SECONDS = 10;
-    private static final int PING_TIMEOUT_SECONDS = 3;
 
     private final Endpoints endpoints;
     private final ProxySettings settings;
 
-    GrpcForwarder(Endpoints endpoints, ProxySettings settings) {
+    private final MemberDialer dialer;
+    private final MemberConnections members;
+
+    GrpcForwarder(Endpoints endpoints, ProxySettings settings, MemberDialer dialer) {
+        this.dialer = dialer;
+        this.members = dialer.forwarding("proxy");
         this.endpoints = endpoints;
         this.settings = settings;
     }
@@ -56,99 +54,17 @@ final class GrpcForwarder extends HandlerRegistry {
         return new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes attributes) {
-                return attributes.toBuilder().set(UPSTREAM, new Upstream()).build();
+                return attributes.toBuilder().set(UPSTREAM, members.dedicated()).build();
             }
 
             @Override
             public void transportTerminated(Attributes attributes) {
-                Upstream upstream = attributes == null ? null : attributes.get(UPSTREAM);
+                MemberConnection upstream = attributes == null ? null : attributes.get(UPSTREAM);
                 if (upstream != null) {
                     upstream.close();
                 }
             }
         };
-    }
-
-    /**
-     * The upstream channel of one client connection. It is opened on first use, because the members
-     * may be unknown when the client connects. Thread-safe.
-     */
-    private final class Upstream {
-        private ManagedChannel channel;
-        private boolean secure;
-        private long lastTryNanos;
-
-        /** Returns the channel, reopening it if the members have switched to or from TLS. */
-        synchronized ManagedChannel channel() {
-            boolean wanted = endpoints.secure();
-            if (channel != null && secure != wanted) {
-                channel.shutdown();
-                channel = null;
-            }
-            if (channel == null) {
-                secure = wanted;
-                channel = open(secure);
-                lastTryNanos = System.nanoTime();
-            } else {
-                tryAgain();
-            }
-            return channel;
-        }
-
-        /**
-         * Resets gRPC's reconnect backoff. Otherwise the delay between connection attempts would
-         * grow to two minutes, even while calls keep arriving.
-         */
-        private void tryAgain() {
-            long now = System.nanoTime();
-            if (now - lastTryNanos >= settings.times().failureWait().toNanos()
-                    && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-                lastTryNanos = now;
-                channel.resetConnectBackoff();
-            }
-        }
-
-        synchronized void close() {
-            if (channel != null) {
-                channel.shutdownNow();
-            }
-        }
-    }
-
-    private ManagedChannel open(boolean secure) {
-        NettyChannelBuilder builder =
-                Outbound.grpc(new Resolvers(endpoints))
-                        .withOption(
-                                ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                                Math.toIntExact(settings.times().dial().toMillis()))
-                        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
-                        .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .flowControlWindow(ForwardedCall.WINDOW_BYTES)
-                        .maxInboundMessageSize(Integer.MAX_VALUE)
-                        .directExecutor();
-        return secure
-                ? builder.sslContext(TlsContexts.grpc(settings.tls())).build()
-                : builder.usePlaintext().build();
-    }
-
-    private static final class Resolvers extends NameResolver.Factory {
-        private static final String SCHEME = "pd-members";
-
-        private final Endpoints endpoints;
-
-        Resolvers(Endpoints endpoints) {
-            this.endpoints = endpoints;
-        }
-
-        @Override
-        public NameResolver newNameResolver(URI target, NameResolver.Args arguments) {
-            return new MembersResolver(endpoints, arguments.getSynchronizationContext());
-        }
-
-        @Override
-        public String getDefaultScheme() {
-            return SCHEME;
-        }
     }
 
     @Override
@@ -173,6 +89,9 @@ final class GrpcForwarder extends HandlerRegistry {
     }
 
     private ServerCall.Listener<byte[]> start(ServerCall<byte[], byte[]> call, Metadata headers) {
+        if (dialer.respondAsProxy(call, headers, endpoints.clusterId())) {
+            return new ServerCall.Listener<>() {};
+        }
         if (!settings.readOnly()) {
             return forward(call, headers);
         }
@@ -188,13 +107,20 @@ final class GrpcForwarder extends HandlerRegistry {
     }
 
     private ServerCall.Listener<byte[]> forward(ServerCall<byte[], byte[]> call, Metadata headers) {
+        if (endpoints.isEmpty()) {
+            call.close(ErrorCatalogue.PROXY_NO_ENDPOINT.status(), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
         CallOptions options = CallOptions.DEFAULT;
         Deadline deadline = Context.current().getDeadline();
         if (deadline != null) {
             options = options.withDeadline(deadline);
         }
         ForwardedChain.of(call, headers).writeTo(headers);
-        ManagedChannel upstream = call.getAttributes().get(UPSTREAM).channel();
+        Channel upstream =
+                call.getAttributes()
+                        .get(UPSTREAM)
+                        .channel(endpoints.destination(endpoints.usableFirst()));
         return ForwardedCall.start(
                 call, upstream.newCall(call.getMethodDescriptor(), options), headers);
     }

@@ -16,10 +16,10 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.errors.CauseChain;
+import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.port.LazyHttpClient;
 import org.pdtoolkit.server.proxy.Endpoints.Endpoint;
 
 /**
@@ -42,7 +42,7 @@ final class HttpForwarder {
     private final Endpoints endpoints;
     private final ProxySettings.Times times;
     private final ScheduledExecutorService timer;
-    private final LazyHttpClient members;
+    private final MemberConnections members;
 
     /** A response body, either buffered or streamed. */
     private record Body(byte[] whole, Optional<Flow.Publisher<List<ByteBuffer>>> stream) {}
@@ -55,7 +55,7 @@ final class HttpForwarder {
     HttpForwarder(
             Endpoints endpoints,
             ProxySettings.Times times,
-            LazyHttpClient members,
+            MemberConnections members,
             ScheduledExecutorService timer) {
         this.endpoints = endpoints;
         this.times = times;
@@ -117,7 +117,7 @@ final class HttpForwarder {
                     }
                     LOG.warn("cannot reach member {}: {}", endpoint, CauseChain.describe(cause));
                     endpoints.markFailed(endpoint);
-                    if (repeatable || LazyHttpClient.nothingWasSent(cause)) {
+                    if (repeatable || MemberConnections.wasNotSent(cause)) {
                         attempt(call, repeatable, candidates, index + 1, reply);
                     } else {
                         reply.complete(ProxyReplies.noResponse(index + 1));
@@ -138,7 +138,11 @@ final class HttpForwarder {
                 call.method(),
                 call.body().length == 0 ? HttpRequest.BodyPublishers.noBody() : body);
         CompletableFuture<HttpResponse<Body>> exchange =
-                members.send(endpoint.url() + call.target(), request, this::body);
+                members.send(
+                        endpoints.destination(List.of(endpoint)),
+                        call.target(),
+                        request,
+                        this::body);
         body.watch(timer, times.write(), () -> exchange.cancel(true));
         return exchange;
     }

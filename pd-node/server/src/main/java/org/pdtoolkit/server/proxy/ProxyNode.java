@@ -4,23 +4,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.net.member.MemberConnections;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.ClientPort;
-import org.pdtoolkit.net.port.LazyHttpClient;
 import org.pdtoolkit.net.port.PortException;
 import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.port.PortServices;
-import org.pdtoolkit.net.tls.ClientUrls;
-import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.server.observe.ClientMemoryMetrics;
 import org.pdtoolkit.server.observe.ProcessMetrics;
 
@@ -77,18 +74,22 @@ public final class ProxyNode implements AutoCloseable {
      *
      * @param initialPeerUrls supplies the peer URLs from which to fetch the member list; called
      *     only on the first start, and only if no endpoints are configured
+     * @param configuredPeerUrls supplies them when no known member responds; may block
      * @throws PortException if the port cannot be opened or the data directory cannot be used
      */
-    public static ProxyNode start(ProxySettings settings, Supplier<List<String>> initialPeerUrls) {
+    public static ProxyNode start(
+            ProxySettings settings,
+            Supplier<List<String>> initialPeerUrls,
+            Supplier<List<String>> configuredPeerUrls) {
         ClusterFile file = new ClusterFile(settings.dataDir());
-        List<String> peers = peers(settings, file, initialPeerUrls);
-        boolean certificates = ClientUrls.usesClientCertificates(settings.tls());
+        ClusterFile.Content saved = saved(settings, file, initialPeerUrls);
+        MemberDialer dialer = MemberDialer.ofClient(settings.tls(), settings.times().dial());
         Endpoints endpoints =
                 new Endpoints(
                         settings.times().failureWait(),
                         System::nanoTime,
                         new Random(),
-                        url -> certificates && ClientUrls.isRemoteHttps(url));
+                        dialer::prefers);
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(
                         task -> {
@@ -103,19 +104,17 @@ public final class ProxyNode implements AutoCloseable {
                 "pd_proxy_endpoints",
                 "Number of member endpoints that the proxy considers available.",
                 () -> endpoints.available().size());
-        Optional<SSLContext> tls = settings.tls().map(TlsContexts::jdkClient);
-        LazyHttpClient client =
-                new LazyHttpClient(
-                        settings.times().dial(), builder -> tls.ifPresent(builder::sslContext));
+        MemberConnections client = dialer.connections("proxy");
         HttpForwarder http = new HttpForwarder(endpoints, settings.times(), client, timer);
-        GrpcForwarder grpc = new GrpcForwarder(endpoints, settings);
+        GrpcForwarder grpc = new GrpcForwarder(endpoints, settings, dialer);
         PortServices content =
                 PortServices.forwarding(
                         grpc,
                         grpc.connections(),
                         new ProxyApi(endpoints, http, metrics, timer, settings.readOnly()));
         PortLimits limits = PortLimits.defaults();
-        MemberRefresher members = new MemberRefresher(settings, file, endpoints, client, peers);
+        MemberRefresher members =
+                new MemberRefresher(settings, file, saved, endpoints, client, configuredPeerUrls);
         // Fetch the member list in the background while the port opens, to shorten startup.
         members.start();
         ClientPort port;
@@ -139,14 +138,14 @@ public final class ProxyNode implements AutoCloseable {
         return new ProxyNode(port, members, timer);
     }
 
-    private static List<String> peers(
+    private static ClusterFile.Content saved(
             ProxySettings settings, ClusterFile file, Supplier<List<String>> initial) {
         try {
-            List<String> saved = file.read();
-            if (!saved.isEmpty() || !settings.endpoints().isEmpty()) {
+            ClusterFile.Content saved = file.read();
+            if (!saved.peerUrls().isEmpty() || !settings.endpoints().isEmpty()) {
                 return saved;
             }
-            List<String> first = initial.get();
+            ClusterFile.Content first = new ClusterFile.Content(initial.get(), 0, List.of());
             file.write(first);
             return first;
         } catch (IOException e) {

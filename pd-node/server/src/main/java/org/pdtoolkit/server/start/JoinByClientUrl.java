@@ -24,7 +24,8 @@ import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.member.start.JoinState;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RetriableStartException;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberConnections;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.JoinFields;
@@ -120,7 +121,7 @@ final class JoinByClientUrl implements ColdStart {
 
     /** Retries while the cluster has only just started, is busy or has no leader. */
     private Joining addWithRetry(List<String> urls) throws InterruptedException {
-        try (MemberChannels channels = new MemberChannels(tls)) {
+        try (MemberConnections channels = MemberDialer.ofClient(tls).connections("join")) {
             JoinEndpoints endpoints = new JoinEndpoints(urls, channels, existing);
             while (true) {
                 try {

@@ -17,9 +17,9 @@ import javax.net.ssl.SSLException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.member.peer.PeerHttpClient;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.Destination;
+import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
-import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
 
 /**
  * Calls the cluster that {@code --join} names. A URL may be that of a client port or a peer port,
@@ -33,7 +33,7 @@ final class JoinEndpoints {
     private static final int CALL_SECONDS = 10;
 
     private final List<String> given;
-    private final MemberChannels channels;
+    private final MemberConnections channels;
     private final ExistingCluster peers;
 
     /** The URLs to call. The last one that responded is first. */
@@ -47,7 +47,7 @@ final class JoinEndpoints {
     /** Whether the last round of calls lost a connection, as opposed to finding no server. */
     private boolean dropped;
 
-    JoinEndpoints(List<String> given, MemberChannels channels, ExistingCluster peers) {
+    JoinEndpoints(List<String> given, MemberConnections channels, ExistingCluster peers) {
         this.given = given;
         this.channels = channels;
         this.peers = peers;
@@ -75,7 +75,7 @@ final class JoinEndpoints {
         dropped = false;
         for (String url : List.copyOf(urls)) {
             try {
-                requireSameCluster(url);
+
                 T response = request.apply(stub(url));
                 reached = true;
                 urls.remove(url);
@@ -94,22 +94,10 @@ final class JoinEndpoints {
     }
 
     private ClusterGrpc.ClusterBlockingStub stub(String url) {
-        return ClusterGrpc.newBlockingStub(channels.to(List.of(url)))
+        // An advertised URL, such as a loopback address, can lead to another cluster from here.
+        Destination member = Destination.anyMember(clusterIds.getOrDefault(url, 0L), List.of(url));
+        return ClusterGrpc.newBlockingStub(channels.to(member))
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
-    }
-
-    /** An advertised URL, such as a loopback address, can lead to another cluster from here. */
-    private void requireSameCluster(String url) {
-        Long expected = clusterIds.get(url);
-        if (expected == null) {
-            return;
-        }
-        MemberListRequest request = MemberListRequest.getDefaultInstance();
-        if (stub(url).memberList(request).getHeader().getClusterId() != expected) {
-            throw Status.FAILED_PRECONDITION
-                    .withDescription(url + " belongs to another cluster")
-                    .asRuntimeException();
-        }
     }
 
     /**

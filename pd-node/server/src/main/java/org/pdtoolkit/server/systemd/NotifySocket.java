@@ -2,10 +2,10 @@ package org.pdtoolkit.server.systemd;
 
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.Socket;
+import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
  * lines.
  *
  * <p>The JDK has no Unix datagram sockets, so Netty's native library is used. If that does not
- * load, for example because the temporary directory is mounted noexec, the {@code systemd-notify}
- * command is run instead.
+ * load, for example because the temporary directory is mounted noexec, a shell runs the {@code
+ * systemd-notify} command instead. The shell is started only once, because a JVM cannot start
+ * processes after its JDK was upgraded.
  *
  * <p>Not thread-safe.
  */
@@ -26,9 +27,16 @@ final class NotifySocket {
     /** The timeout for {@code systemd-notify}, which waits until systemd has read the message. */
     private static final long COMMAND_SECONDS_MAX = 10;
 
+    /** Runs the command for each line of tab-separated arguments, and prints its exit status. */
+    private static final String SCRIPT =
+            "while IFS=$'\\t' read -ra words; do timeout "
+                    + COMMAND_SECONDS_MAX
+                    + " systemd-notify \"${words[@]}\" </dev/null >/dev/null; echo $?; done";
+
     private final String name;
     private final byte[] address;
     private final boolean direct;
+    private Process shell;
 
     /**
      * Creates a sender.
@@ -78,25 +86,20 @@ final class NotifySocket {
     }
 
     private void sendByCommand(List<String> lines) throws IOException {
-        List<String> command = new ArrayList<>(List.of("systemd-notify"));
-        command.addAll(lines);
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().put("NOTIFY_SOCKET", name);
-        Process process =
-                builder.redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-        try {
-            if (!process.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-                throw new IOException("systemd-notify timed out");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
+        if (shell == null || !shell.isAlive()) {
+            ProcessBuilder builder = new ProcessBuilder("bash", "-c", SCRIPT);
+            builder.environment().put("NOTIFY_SOCKET", name);
+            shell = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
         }
-        if (process.exitValue() != 0) {
-            throw new IOException("systemd-notify exited with status " + process.exitValue());
+        BufferedWriter arguments = shell.outputWriter(StandardCharsets.UTF_8);
+        arguments.write(String.join("\t", lines) + "\n");
+        arguments.flush();
+        String status = shell.inputReader(StandardCharsets.UTF_8).readLine();
+        if (!"0".equals(status)) {
+            throw new IOException(
+                    status == null
+                            ? "the shell for systemd-notify has exited"
+                            : "systemd-notify exited with status " + status);
         }
     }
 

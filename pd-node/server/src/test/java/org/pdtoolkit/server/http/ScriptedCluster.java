@@ -16,6 +16,7 @@ import org.pdtoolkit.cluster.support.ScriptedMembers;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.etcdapi.http.EtcdEndpoints;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.observe.HealthChecks;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.ClientPort;
@@ -92,7 +93,7 @@ public final class ScriptedCluster implements AutoCloseable {
         NodeInfo info = new NodeInfo(name, "9.0.0", "c0ffee", "2026-01-02", START_SECONDS);
         HealthChecks checks = new HealthChecks(node.consensus, node.kv, () -> alarms);
         node.router = new EtcdEndpoints(checks, metrics);
-        MemberClient client = new MemberClient(Optional.empty());
+        MemberClient client = new MemberClient(MemberDialer.ofClient(Optional.empty()));
         return new HttpApi(
                 AccessRules.open(),
                 List.of(

@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -51,19 +50,12 @@ class EndpointsTest {
     }
 
     @Test
-    void listenersRunOnlyOnAChange() {
-        AtomicInteger told = new AtomicInteger();
-        Runnable listener = told::incrementAndGet;
-        endpoints.onChange(listener);
+    void anUpdateReportsWhetherTheSetHasChanged() {
         assertTrue(endpoints.update(THREE));
         assertFalse(endpoints.update(THREE));
-        assertEquals(1, told.get());
         assertTrue(endpoints.update(THREE.subList(1, 3)));
         assertEquals(2, endpoints.available().size());
-        assertEquals(2, told.get());
-        endpoints.removeListener(listener);
-        endpoints.update(List.of());
+        assertTrue(endpoints.update(List.of()));
         assertTrue(endpoints.isEmpty());
-        assertEquals(2, told.get());
     }
 }

@@ -54,11 +54,15 @@ import org.pdtoolkit.wire.etcdserverpb.TxnResponse;
 
 /** Runs a proxy on a real port, in front of two stub members. */
 class ProxyNodeTest {
+    private static final String STRANGERS =
+            "[{\"peerURLs\":[\"http://127.0.0.1:1\"],\"clientURLs\":[\"http://127.0.0.1:2\"]}]";
+
     @TempDir private Path directory;
 
     private final AtomicInteger puts = new AtomicInteger();
     private final BlockingQueue<HttpCall> calls = new ArrayBlockingQueue<>(100);
     private final List<ClientPort> members = new ArrayList<>();
+    private volatile List<String> configured = List.of();
     private ProxyNode proxy;
     private ManagedChannel channel;
 
@@ -118,7 +122,8 @@ class ProxyNodeTest {
     private CompletableFuture<HttpReply> member(HttpCall call) {
         if (call.rawPath().equals("/members")) {
             return CompletableFuture.completedFuture(
-                    HttpReply.of(200, "application/json", memberList()));
+                    HttpReply.of(200, "application/json", memberList())
+                            .with("X-Etcd-Cluster-ID", "7"));
         }
         calls.add(call);
         return CompletableFuture.completedFuture(
@@ -162,7 +167,8 @@ class ProxyNodeTest {
                                         List.of(),
                                         readOnly,
                                         times),
-                                () -> peers);
+                                () -> peers,
+                                () -> configured);
             } catch (PortException taken) {
                 assertTrue(i < 50, taken.getMessage());
             }
@@ -394,9 +400,87 @@ class ProxyNodeTest {
         try (var entries = Files.walk(directory).filter(Files::isRegularFile)) {
             assertEquals(List.of(file), entries.toList());
         }
-        assertEquals(2, new ClusterFile(directory).read().size());
+        assertEquals(2, new ClusterFile(directory).read().peerUrls().size());
         assertEquals(ProxyNode.Usage.PROXY, ProxyNode.usage(directory));
         Files.createFile(directory.resolve("FORMAT"));
         assertThrows(PortException.class, () -> ProxyNode.usage(directory));
+    }
+
+    private ClientPort stranger() {
+        return ClientPorts.open(
+                List.of(),
+                call ->
+                        CompletableFuture.completedFuture(
+                                HttpReply.of(200, "application/json", STRANGERS)
+                                        .with("X-Etcd-Cluster-ID", "8")));
+    }
+
+    private void awaitMembers() {
+        Await.value(
+                "the members",
+                () -> get("/v2/config/local/proxy").body(),
+                body -> members.stream().allMatch(member -> body.contains(url(member))));
+    }
+
+    @Test
+    void aStrangerAtTheFirstUrlIsOutvotedAtTheFirstStart() throws IOException {
+        try (ClientPort stranger = stranger()) {
+            start(false, List.of(url(stranger), url(members.get(0)), url(members.get(1))));
+            awaitMembers();
+            Await.until(
+                    "the saved cluster", () -> new ClusterFile(directory).read().clusterId() == 7);
+        }
+    }
+
+    @Test
+    void aProxyThatHasLostItsMembersAsksTheConfiguredUrlsAndIgnoresStrangers() throws IOException {
+        try (ClientPort stranger = stranger()) {
+            new ClusterFile(directory)
+                    .write(new ClusterFile.Content(List.of(url(stranger)), 7, List.of()));
+            configured = List.of(url(stranger), url(members.get(1)));
+            start(false, List.of());
+            awaitMembers();
+        }
+    }
+
+    @Test
+    void aProxyDoesNotCallItself() throws IOException {
+        InetSocketAddress own = Ports.address();
+        try (ClientPort peer =
+                ClientPorts.open(
+                        List.of(),
+                        call ->
+                                CompletableFuture.completedFuture(
+                                        HttpReply.of(
+                                                        200,
+                                                        "application/json",
+                                                        "[{\"clientURLs\":[\"http://127.0.0.1:"
+                                                                + own.getPort()
+                                                                + "\"]}]")
+                                                .with("X-Etcd-Cluster-ID", "7")))) {
+            proxy =
+                    ProxyNode.start(
+                            new ProxySettings(
+                                    List.of(own),
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    directory,
+                                    List.of(),
+                                    false,
+                                    ProxySettings.Times.defaults()),
+                            () -> List.of(url(peer)),
+                            List::of);
+            channel = ClientPorts.channel(proxy.port());
+            Await.until("the list", () -> get("/v2/config/local/proxy").body().contains("http"));
+            String refusal =
+                    assertThrows(
+                                    StatusRuntimeException.class,
+                                    () ->
+                                            KVGrpc.newBlockingStub(channel)
+                                                    .range(RangeRequest.getDefaultInstance()))
+                            .getMessage();
+            assertTrue(refusal.endsWith("leads back to this process"), refusal);
+            assertEquals(502, get("/version").status());
+        }
     }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.pdapi.grpc.CallAdmission;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.pdapi.grpc.PdServices;
@@ -48,7 +49,7 @@ final class GrpcCall<Q, A> extends ServerCall<Q, A> {
                         CallAdmission.of(driver, driver, CompletableFuture::new),
                         memberId,
                         calls,
-                        Optional.empty())) {
+                        MemberDialer.ofClient(Optional.empty()))) {
             for (BindableService service : all.services()) {
                 for (ServerMethodDefinition<?, ?> method : service.bindService().getMethods()) {
                     methods.put(method.getMethodDescriptor().getFullMethodName(), method);

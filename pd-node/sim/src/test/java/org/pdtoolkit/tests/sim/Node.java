@@ -234,6 +234,8 @@ final class Node {
             ended &= mine != life;
             driver().start();
             runtime.watchThread("cluster", () -> ownerSteps);
+            runtime.onStuckTransfer(
+                    (heir, thread, millis) -> driver().noteStuckTransfer(heir, thread, millis));
             runtime.onElection(() -> own(mine, placement::tick));
             world.at(placementTickNanos, "placement", () -> placementTick(mine));
             pokeWorkers();

@@ -86,7 +86,7 @@ final class PlacementProcess implements AllocatorPeers {
                         timer,
                         new TsoCounters(),
                         new TsoCalls.Tuning(false, false),
-                        urls -> new RelayChannel(urls.get(0)));
+                        leader -> new RelayChannel(leader.clientUrls().get(0)));
         tso =
                 GrpcCall.methodsOf(driver, self, List.of(calls))
                         .get(PDGrpc.getTsoMethod().getFullMethodName());

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.placement.PdLeadership.Election;
 import org.pdtoolkit.schedule.operator.Command;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.tests.sim.FailoverTest.Cluster;
@@ -55,6 +56,11 @@ class StuckThreadTest {
             run(cluster, 5);
             assertEquals(next.name, old.driver().leader().orElseThrow().name());
             assertFalse(old.driver().promoted());
+            CompletableFuture<List<Election>> history = next.driver().elections();
+            cluster.await(history::isDone);
+            assertEquals(
+                    "handed over: stuck thread " + thread + ", for 2 s",
+                    history.join().get(0).cause());
             assertFalse(old.runtime().isAlive(WATCHDOG_MILLIS));
             assertTrue(next.runtime().isAlive(WATCHDOG_MILLIS));
             assertTrue(transfer(cluster, next, old).isCompletedExceptionally());

@@ -76,7 +76,7 @@ class ArchitectureTest {
             wire      | bytes
             placement | bytes kv schedule
             member    | bytes storage raft kv
-            net       | bytes kv wire
+            net       | bytes units kv wire
             cluster   | bytes units storage kv schedule placement wire
             config    | bytes units storage kv member wire net
             etcdapi   | bytes kv wire net

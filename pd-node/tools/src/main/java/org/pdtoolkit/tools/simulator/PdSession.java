@@ -14,7 +14,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.Destination;
+import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.pdpb.AskBatchSplitRequest;
 import org.pdtoolkit.wire.pdpb.AskBatchSplitResponse;
@@ -47,8 +48,12 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
 
     private static final long RETRY_MILLIS = 100;
 
-    private final List<String> urls;
-    private final MemberChannels channels;
+    /**
+     * Where to ask for the members. Like TiKV, the stores keep only the list that they read last.
+     */
+    private List<String> urls;
+
+    private final MemberConnections channels;
     private final Executor owner;
     private final Map<Long, ClientCallStreamObserver<RegionHeartbeatRequest>> streams =
             new HashMap<>();
@@ -71,7 +76,7 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
     /** The first response that would have made TiKV exit, or null. */
     private StoresException fatal;
 
-    PdSession(List<String> urls, MemberChannels channels, Executor owner) {
+    PdSession(List<String> urls, MemberConnections channels, Executor owner) {
         this.urls = urls;
         this.channels = channels;
         this.owner = owner;
@@ -111,13 +116,20 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
         for (String url : urls) {
             try {
                 GetMembersResponse members =
-                        PDGrpc.newBlockingStub(channels.to(url))
+                        PDGrpc.newBlockingStub(channels.to(Destination.at(url)))
                                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
                                 .getMembers(GetMembersRequest.getDefaultInstance());
                 if (members.getLeader().getClientUrlsCount() > 0) {
+                    urls =
+                            members.getMembersList().stream()
+                                    .flatMap(member -> member.getClientUrlsList().stream())
+                                    .toList();
                     long clusterId = members.getHeader().getClusterId();
                     header = RequestHeader.newBuilder().setClusterId(clusterId).build();
-                    leader = channels.to(members.getLeader().getClientUrlsList());
+                    leader =
+                            channels.to(
+                                    Destination.anyMember(
+                                            0, members.getLeader().getClientUrlsList()));
                     return;
                 }
             } catch (StatusRuntimeException unreachable) {

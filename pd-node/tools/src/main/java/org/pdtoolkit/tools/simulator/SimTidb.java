@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.Destination;
+import org.pdtoolkit.net.member.MemberConnections;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrantRequest;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrpc;
@@ -32,12 +34,12 @@ public final class SimTidb implements AutoCloseable {
     private final HttpServer server;
     private final SimSchema schema;
     private final List<String> urls;
-    private final MemberChannels channels;
+    private final MemberConnections channels;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
 
     /** Opens the status port, on any free port. */
     public SimTidb(List<String> urls, SimSchema schema) {
-        channels = new MemberChannels(Optional.empty());
+        channels = MemberDialer.ofClient(Optional.empty()).connections("simulation");
         this.urls = urls;
         this.schema = schema;
         try {
@@ -79,7 +81,7 @@ public final class SimTidb implements AutoCloseable {
         String info =
                 "{\"ip\":\"127.0.0.1\",\"status_port\":" + server.getAddress().getPort() + "}";
         try {
-            Channel member = channels.to(url);
+            Channel member = channels.to(Destination.at(url));
             long lease =
                     LeaseGrpc.newBlockingStub(member)
                             .withDeadlineAfter(PdSession.CALL_SECONDS, TimeUnit.SECONDS)

@@ -15,7 +15,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.wire.pdpb.Region;
 
@@ -89,7 +89,11 @@ public final class StoreSimulator implements AutoCloseable {
         dir = options.dir();
         untilQuiet = options.untilQuiet();
         this.out = out;
-        pd = new PdSession(urls, new MemberChannels(tls), thread::execute);
+        pd =
+                new PdSession(
+                        urls,
+                        MemberDialer.ofClient(tls).connections("simulation"),
+                        thread::execute);
         cluster = new SimCluster(options.load(), pd);
         hotSpots = new HotSpots(plan.keys() == KeyFormat.TIDB);
         pd.serve(cluster);

@@ -9,11 +9,14 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
@@ -29,11 +33,12 @@ import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
-import org.pdtoolkit.member.peer.MemberHttp;
 import org.pdtoolkit.member.peer.PeerHttpClient;
 import org.pdtoolkit.member.peer.PeerHttpClient.Listing;
-import org.pdtoolkit.net.grpc.MemberChannels;
-import org.pdtoolkit.net.tls.ClientUrls;
+import org.pdtoolkit.net.errors.CauseChain;
+import org.pdtoolkit.net.member.Destination;
+import org.pdtoolkit.net.member.MemberConnections;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.JsonTree;
@@ -61,7 +66,8 @@ final class RepairClient implements RepairTarget, AutoCloseable {
 
     private final NodeConfig config;
     private final PrintStream progress;
-    private final MemberChannels channels;
+    private final MemberDialer dialer;
+    private final MemberConnections channels;
     private final Metadata headers = new Metadata();
     private String endpoint;
 
@@ -77,7 +83,8 @@ final class RepairClient implements RepairTarget, AutoCloseable {
         this.config = config;
         login.ifPresent(given -> headers.put(AUTHORIZATION, given.basic()));
         this.progress = progress;
-        this.channels = new MemberChannels(TlsSettings.toClientPorts(config));
+        this.dialer = MemberDialer.ofClient(TlsSettings.toClientPorts(config));
+        this.channels = dialer.connections("repair");
     }
 
     @Override
@@ -170,15 +177,15 @@ final class RepairClient implements RepairTarget, AutoCloseable {
         config.join().orElse(List.of()).forEach(url -> urls.add(url.toString()));
         members.stream().filter(m -> !m.learner()).forEach(m -> urls.addAll(m.clientUrls()));
         config.advertiseClientUrls().forEach(url -> urls.remove(url.toString()));
-        return ClientUrls.inCallOrder(List.copyOf(urls), TlsSettings.toClientPorts(config));
+        return urls.stream().sorted(Comparator.comparing(url -> !dialer.prefers(url))).toList();
     }
 
     /** pd-node 0.3.0 and members with etcd-only have no identity route. */
     @Override
     public History history() {
         try {
-            MemberHttp.Reply reply = identity();
-            int status = reply.status();
+            HttpResponse<byte[]> reply = identity();
+            int status = reply.statusCode();
             if (status == HttpURLConnection.HTTP_NOT_FOUND
                     || status == HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
                 return History.NONE;
@@ -202,21 +209,26 @@ final class RepairClient implements RepairTarget, AutoCloseable {
         }
     }
 
-    private MemberHttp.Reply identity() throws IOException {
-        return MemberHttp.send(
-                URI.create(endpoint),
-                "GET /pd/api/v1/admin/identity",
-                headers.containsKey(AUTHORIZATION)
-                        ? Map.of("Authorization", headers.get(AUTHORIZATION))
-                        : Map.of(),
-                TlsSettings.toClientPorts(config)
-                        .map(files -> TlsContexts.jdkClient(files).getSocketFactory())
-                        .orElse(null),
-                (int) TimeUnit.SECONDS.toMillis(CALL_SECONDS));
+    private HttpResponse<byte[]> identity() throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder();
+        if (headers.containsKey(AUTHORIZATION)) {
+            request.header("Authorization", headers.get(AUTHORIZATION));
+        }
+        try {
+            return channels.send(
+                            Destination.at(endpoint),
+                            "/pd/api/v1/admin/identity",
+                            request,
+                            HttpResponse.BodyHandlers.ofByteArray())
+                    .orTimeout(CALL_SECONDS, TimeUnit.SECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            throw new IOException(CauseChain.describe(e.getCause()), e);
+        }
     }
 
     private ClusterGrpc.ClusterBlockingStub stub() {
-        return ClusterGrpc.newBlockingStub(channels.to(endpoint))
+        return ClusterGrpc.newBlockingStub(channels.to(Destination.at(endpoint)))
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }

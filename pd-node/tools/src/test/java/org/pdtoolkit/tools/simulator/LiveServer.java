@@ -14,7 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.Store;
@@ -38,7 +38,11 @@ final class LiveServer implements TrialServer {
     /** Creates a client for the member with this client URL. */
     LiveServer(String url) {
         api = url + "/pd/api/v1/";
-        session = new PdSession(List.of(url), new MemberChannels(Optional.empty()), responses::add);
+        session =
+                new PdSession(
+                        List.of(url),
+                        MemberDialer.ofClient(Optional.empty()).connections("test"),
+                        responses::add);
         // On a busy machine, loading gRPC can use up the time that the first request has.
         session.connect();
     }

@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberConnections;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.ClientPorts;
@@ -83,7 +84,7 @@ class PdSessionTest {
 
     @Test
     void logsErrorsAndFailsOnLowerSafePointUnlessRestarted() throws InterruptedException {
-        MemberChannels channels = new MemberChannels(Optional.empty());
+        MemberConnections channels = MemberDialer.ofClient(Optional.empty()).connections("test");
         try (ClientPort port =
                 ClientPorts.open(
                         List.of(leader),

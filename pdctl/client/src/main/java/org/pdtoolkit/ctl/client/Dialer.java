@@ -18,6 +18,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.pdtoolkit.units.DnsNames;
 
 /**
  * Opens connections to members, directly or through a proxy, with TLS for https endpoints.
@@ -359,7 +360,12 @@ final class Dialer {
             SSLSocketFactory factory, Socket socket, Endpoint endpoint, String... protocols)
             throws IOException {
         SSLSocket secure =
-                (SSLSocket) factory.createSocket(socket, endpoint.host(), endpoint.port(), true);
+                (SSLSocket)
+                        factory.createSocket(
+                                socket,
+                                DnsNames.withoutFinalDot(endpoint.host()),
+                                endpoint.port(),
+                                true);
         SSLParameters parameters = secure.getSSLParameters();
         parameters.setApplicationProtocols(protocols);
         parameters.setEndpointIdentificationAlgorithm("HTTPS");

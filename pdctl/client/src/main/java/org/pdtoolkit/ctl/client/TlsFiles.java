@@ -43,7 +43,10 @@ final class TlsFiles {
         }
         try {
             TrustManager[] trust =
-                    connection.cacert().isEmpty() ? null : trust(Path.of(connection.cacert()));
+                    trust(
+                            connection.cacert().isEmpty()
+                                    ? null
+                                    : authorities(Path.of(connection.cacert())));
             KeyManager[] keys =
                     connection.cert().isEmpty()
                             ? null
@@ -60,13 +63,18 @@ final class TlsFiles {
         }
     }
 
-    private static TrustManager[] trust(Path file) throws GeneralSecurityException, IOException {
+    private static KeyStore authorities(Path file) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         int count = 0;
         for (Certificate certificate : certificates("--cacert", file)) {
             store.setCertificateEntry("ca-" + count++, certificate);
         }
+        return store;
+    }
+
+    /** Trusts the CAs of the store, or those of the system if it is null. */
+    private static TrustManager[] trust(KeyStore store) throws GeneralSecurityException {
         TrustManagerFactory factory =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.FailingCalls;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.PeerView;
 
@@ -34,6 +35,7 @@ final class UrlChecks {
 
     void run() {
         peerUrls();
+        cluster.askEach(FailingCalls::read).forEach(this::failingCalls);
         if (cluster.hasLeader()) {
             clientUrls();
         }
@@ -72,6 +74,32 @@ final class UrlChecks {
                     single
                             ? commands.pdctl("member update --peer-urls", configured, peer.name())
                             : commands.pdctl("member update --all"));
+        }
+    }
+
+    private void failingCalls(
+            MemberStates.Member caller, ClusterView.Reply<List<FailingCalls>> reply) {
+        if (reply.failure() != null) {
+            if (cluster.hasLeader()) {
+                report.notChecked(CHECK, reply.failure());
+            }
+            return;
+        }
+        for (FailingCalls failing : reply.value()) {
+            report.warning(
+                    CHECK,
+                    "the calls of %s to %s have failed for %d s (%s): %s"
+                            .formatted(
+                                    caller.label(),
+                                    failing.name(),
+                                    failing.seconds(),
+                                    String.join(", ", failing.calls()),
+                                    failing.error()),
+                    "make one of the advertise-client-urls of "
+                            + failing.name()
+                            + " reachable from "
+                            + caller.label()
+                            + "; check the firewall, DNS and the certificates");
         }
     }
 

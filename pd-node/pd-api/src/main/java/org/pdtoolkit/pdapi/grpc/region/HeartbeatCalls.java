@@ -62,7 +62,10 @@ public final class HeartbeatCalls implements PdCalls {
                             Optional<WireStream> wire = WireStream.of(call);
                             return ServerCalls
                                     .<byte[], RegionHeartbeatResponse>asyncBidiStreamingCall(
-                                            client -> regions(client, wire))
+                                            client ->
+                                                    streams.opened(
+                                                            regions(client, wire),
+                                                            StoreReconnects.addressOf(call)))
                                     .startCall(call, metadata);
                         })
                 .forwardedStream(
@@ -70,7 +73,7 @@ public final class HeartbeatCalls implements PdCalls {
                         ServerCalls.asyncClientStreamingCall(this::buckets));
     }
 
-    private StreamObserver<byte[]> regions(
+    private RegionHeartbeatStream regions(
             StreamObserver<RegionHeartbeatResponse> client, Optional<WireStream> wire) {
         return new RegionHeartbeatStream(
                 checks,

@@ -1,8 +1,10 @@
 package org.pdtoolkit.pdapi.grpc.region;
 
+import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.pdtoolkit.cluster.operator.CommandMessages;
 import org.pdtoolkit.cluster.region.RegionMessages;
@@ -37,6 +39,8 @@ public final class HeartbeatStreams {
     private final LongAdder dropped = new LongAdder();
     private volatile Listener listener = (storeId, taken) -> {};
     private volatile LongConsumer binds = storeId -> {};
+    private volatile BiConsumer<RegionHeartbeatStream, SocketAddress> opens =
+            (stream, address) -> {};
     private volatile DelayListener delays = (storeId, seconds) -> {};
 
     /** Receives a callback for each message addressed to a store. */
@@ -67,6 +71,16 @@ public final class HeartbeatStreams {
     /** Sets the listener that receives the store's id whenever a stream registers. */
     public void bindListener(LongConsumer heard) {
         binds = heard;
+    }
+
+    void openListener(BiConsumer<RegionHeartbeatStream, SocketAddress> heard) {
+        opens = heard;
+    }
+
+    /** Reports a new stream, whose store is not yet known. Returns the stream. */
+    RegionHeartbeatStream opened(RegionHeartbeatStream stream, SocketAddress address) {
+        opens.accept(stream, address);
+        return stream;
     }
 
     public void delayListener(DelayListener heard) {

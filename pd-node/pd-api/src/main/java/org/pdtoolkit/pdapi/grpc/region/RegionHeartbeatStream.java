@@ -76,8 +76,8 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     private boolean bound;
     private long boundNanos;
 
-    /** Whether the stream is closed. Guarded by {@code this}. */
-    private boolean ended;
+    /** Whether the stream is closed. Written only while holding the lock of {@code this}. */
+    private volatile boolean ended;
 
     RegionHeartbeatStream(
             PdChecks checks,
@@ -242,7 +242,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         }
     }
 
-    private synchronized boolean hasEnded() {
+    boolean hasEnded() {
         return ended;
     }
 
@@ -264,7 +264,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         streams.unbind(this);
     }
 
-    private synchronized void end(Status status) {
+    synchronized void end(Status status) {
         if (!ended) {
             ended = true;
             client.onError(status.asRuntimeException());

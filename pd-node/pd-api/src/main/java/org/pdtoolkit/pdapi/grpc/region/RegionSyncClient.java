@@ -1,5 +1,6 @@
 package org.pdtoolkit.pdapi.grpc.region;
 
+import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.List;
@@ -9,7 +10,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.cluster.region.RegionSyncBuffer;
 import org.pdtoolkit.cluster.region.SyncMessages;
 import org.pdtoolkit.kv.group.Member;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.cluster.RunningCluster;
@@ -42,7 +43,7 @@ public final class RegionSyncClient implements AutoCloseable {
     private final RegionSyncBuffer history;
     private final String name;
     private final List<String> clientUrls;
-    private final MemberChannels channels;
+    private final MemberConnections channels;
 
     private long followed;
 
@@ -63,7 +64,7 @@ public final class RegionSyncClient implements AutoCloseable {
             RegionSyncBuffer history,
             String name,
             List<String> clientUrls,
-            MemberChannels channels) {
+            MemberConnections channels) {
         this.leadership = leadership;
         this.identity = identity;
         this.cluster = cluster;
@@ -108,9 +109,9 @@ public final class RegionSyncClient implements AutoCloseable {
         }
         if (wanted != 0 && stream == null && !leader.get().clientUrls().isEmpty()) {
             followed = wanted;
-            Stream opened = new Stream();
+            Stream opened = new Stream(leader.get(), !bootstrapped);
             stream = opened;
-            PDGrpc.newStub(channels.to(leader.get().clientUrls())).syncRegions(opened);
+            PDGrpc.newStub(channels.to(leader.get())).syncRegions(opened);
             opened.sendRequest();
         }
     }
@@ -148,6 +149,16 @@ public final class RegionSyncClient implements AutoCloseable {
         private volatile boolean inSync;
         private volatile boolean ended;
 
+        private final Member source;
+
+        /** Whether the leader may refuse the stream, because the cluster is not bootstrapped. */
+        private final boolean early;
+
+        Stream(Member source, boolean early) {
+            this.source = source;
+            this.early = early;
+        }
+
         @Override
         public void beforeStart(ClientCallStreamObserver<SyncRegionRequest> leader) {
             server = leader;
@@ -170,10 +181,17 @@ public final class RegionSyncClient implements AutoCloseable {
 
         @Override
         public void onNext(SyncRegionResponse message) {
-            if (ended || message.getHeader().hasError()) {
+            if (ended) {
+                return;
+            }
+            if (message.getHeader().hasError()) {
+                onFailure(
+                        Status.UNKNOWN.withDescription(
+                                message.getHeader().getError().getMessage()));
                 ended = true;
                 return;
             }
+            channels.onCallSuccess(source);
             List<Region> regions = SyncMessages.regions(message);
             boolean first = !inSync && !everything && message.getStartIndex() == 0;
             everything = !regions.isEmpty() && (everything || first);
@@ -211,8 +229,15 @@ public final class RegionSyncClient implements AutoCloseable {
         public void onError(Throwable failure) {
             if (!ended) {
                 LOG.debug("region sync from the leader failed: {}", failure.toString());
+                onFailure(Status.fromThrowable(failure));
             }
             stopped();
+        }
+
+        private void onFailure(Status status) {
+            if (!early) {
+                channels.onCallFailure(source, status);
+            }
         }
 
         @Override

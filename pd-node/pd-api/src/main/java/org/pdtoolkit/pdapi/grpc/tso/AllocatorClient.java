@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.pdtoolkit.kv.group.Member;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.placement.AllocatorPeers;
 import org.pdtoolkit.placement.PdDatacentres.Registration;
 import org.pdtoolkit.placement.PdDatacentres.SyncResult;
@@ -32,13 +32,13 @@ public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
      */
     private static final long TIMEOUT_MILLIS = 1_000;
 
-    private final MemberChannels channels;
+    private final MemberConnections channels;
     private final RequestHeader header;
 
     /**
      * @param memberId id of this member
      */
-    public AllocatorClient(MemberChannels channels, long memberId) {
+    public AllocatorClient(MemberConnections channels, long memberId) {
         this.channels = channels;
         this.header = RequestHeader.newBuilder().setSenderId(memberId).build();
     }
@@ -91,14 +91,10 @@ public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
             Function<A, ResponseHeader> headerOf,
             Function<A, T> result) {
         CompletableFuture<A> answer = new CompletableFuture<>();
-        try {
-            PDGrpc.PDStub member =
-                    PDGrpc.newStub(channels.to(target.clientUrls()))
-                            .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-            call.accept(member, observer(target, answer));
-        } catch (IllegalArgumentException unusable) {
-            return CompletableFuture.failedFuture(failure(unusable.getMessage()));
-        }
+        PDGrpc.PDStub member =
+                PDGrpc.newStub(channels.to(target))
+                        .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        call.accept(member, observer(target, answer));
         return answer.thenApply(
                 response -> {
                     if (headerOf.apply(response).hasError()) {

@@ -4,12 +4,12 @@ import io.grpc.Channel;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.port.WireStream;
 import org.pdtoolkit.pdapi.grpc.Headers;
 import org.pdtoolkit.pdapi.grpc.LeaderChange;
@@ -41,7 +41,7 @@ public final class TsoCalls implements PdCalls {
     private final ScheduledExecutorService timer;
     private final TsoCounters counters;
     private final Tuning tuning;
-    private final Function<List<String>, Channel> channels;
+    private final Function<Member, Channel> channels;
     private final Set<TsoStream> served = ConcurrentHashMap.newKeySet();
     private final Headers headers = new Headers();
 
@@ -49,7 +49,7 @@ public final class TsoCalls implements PdCalls {
      * Creates the handler.
      *
      * @param timer schedules the retries of requests that must wait; these tasks are short
-     * @param channels returns the channel to the next leader, given its client URL
+     * @param channels returns the channel to the next leader
      */
     public TsoCalls(
             PdCluster cluster,
@@ -59,7 +59,7 @@ public final class TsoCalls implements PdCalls {
             ScheduledExecutorService timer,
             TsoCounters counters,
             Tuning tuning,
-            Function<List<String>, Channel> channels) {
+            Function<Member, Channel> channels) {
         this.channels = channels;
         change.onSuccessor(() -> served.forEach(TsoStream::onSuccessor));
         this.cluster = cluster;

@@ -8,7 +8,6 @@ import io.grpc.ServerCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -32,11 +31,11 @@ final class TsoRelay {
     private static final Metadata.Key<String> RELAYED =
             Metadata.Key.of("pd-tso-relayed", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final Function<List<String>, Channel> channels;
+    private final Function<Member, Channel> channels;
     private final ServerCall<?, ?> call;
     private final Metadata received;
 
-    TsoRelay(Function<List<String>, Channel> channels, ServerCall<?, ?> call, Metadata received) {
+    TsoRelay(Function<Member, Channel> channels, ServerCall<?, ?> call, Metadata received) {
         this.channels = channels;
         this.call = call;
         this.received = received;
@@ -52,15 +51,10 @@ final class TsoRelay {
         metadata.put(RELAYED, "true");
         Credentials.copy(received, metadata);
         ForwardedChain.of(call, received).writeTo(metadata);
-        Channel channel;
-        try {
-            channel =
-                    ClientInterceptors.intercept(
-                            channels.apply(leader.clientUrls()),
-                            MetadataUtils.newAttachHeadersInterceptor(metadata));
-        } catch (IllegalArgumentException unusable) {
-            return CompletableFuture.completedFuture(null);
-        }
+        Channel channel =
+                ClientInterceptors.intercept(
+                        channels.apply(leader),
+                        MetadataUtils.newAttachHeadersInterceptor(metadata));
         ClientCalls.asyncUnaryCall(
                 channel.newCall(
                         PDGrpc.getTsoMethod(),

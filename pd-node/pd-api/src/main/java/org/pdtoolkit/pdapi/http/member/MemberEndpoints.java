@@ -242,7 +242,7 @@ public final class MemberEndpoints implements HttpEndpoints {
         List<Member> members = leadership.members();
         List<CompletableFuture<Boolean>> healthy = new ArrayList<>(members.size());
         for (Member member : members) {
-            healthy.add(isHealthy(member));
+            healthy.add(client.ping(member));
         }
         return CompletableFuture.allOf(healthy.toArray(CompletableFuture<?>[]::new))
                 .thenApply(
@@ -255,20 +255,6 @@ public final class MemberEndpoints implements HttpEndpoints {
                                             }
                                             json.writeEndArray();
                                         }));
-    }
-
-    /** Pings the client URLs of a member in order, and returns whether any responds. */
-    private CompletableFuture<Boolean> isHealthy(Member member) {
-        CompletableFuture<Boolean> response = CompletableFuture.completedFuture(false);
-        for (String url : client.urlsOf(member)) {
-            response =
-                    response.thenCompose(
-                            answered ->
-                                    answered
-                                            ? CompletableFuture.completedFuture(true)
-                                            : client.ping(member.name(), url));
-        }
-        return response;
     }
 
     private static void write(JsonGenerator json, Member member, boolean healthy)

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.pdtoolkit.cluster.region.RegionSyncBuffer;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.kv.group.Member;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberConnections;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.ClientPorts;
@@ -31,7 +32,8 @@ class RegionSyncClientTest {
                     List.of(new RefusingLeader()),
                     call -> CompletableFuture.completedFuture(HttpReply.empty(404)));
     private final String url = "http://127.0.0.1:" + port.addresses().get(0).getPort();
-    private final MemberChannels channels = new MemberChannels(Optional.empty());
+    private final MemberConnections channels =
+            MemberDialer.ofClient(Optional.empty()).connections("test");
     private final RegionSyncClient follower =
             new RegionSyncClient(
                     placement, placement, null, new RegionSyncBuffer(), "pd1", List.of(), channels);
@@ -77,7 +79,7 @@ class RegionSyncClientTest {
     private void awaitEarlierCalls() {
         assertEquals(
                 GetMembersResponse.getDefaultInstance(),
-                PDGrpc.newBlockingStub(channels.to(url))
+                PDGrpc.newBlockingStub(channels.to(placement.leader.orElseThrow()))
                         .getMembers(GetMembersRequest.getDefaultInstance()));
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.kv.group.Member;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.ClientPorts;
@@ -75,7 +75,8 @@ class AllocatorCallsTest {
     void oneMemberAsksAnother() throws Exception {
         serveDatacentres();
         try (AllocatorClient client =
-                new AllocatorClient(new MemberChannels(Optional.empty()), leader.id())) {
+                new AllocatorClient(
+                        MemberDialer.ofClient(Optional.empty()).connections("test"), leader.id())) {
             SyncResult passed = client.syncMaxTimestamp(here(), 5L << 40).get();
             assertEquals(new SyncResult(OptionalLong.of(1L << 40), List.of("dc-1")), passed);
             assertEquals(

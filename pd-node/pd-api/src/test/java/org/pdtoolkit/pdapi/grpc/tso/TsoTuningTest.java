@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
-import org.pdtoolkit.net.grpc.MemberChannels;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.ClientPorts;
@@ -70,7 +70,8 @@ class TsoTuningTest {
                                         timer,
                                         new TsoCounters(),
                                         tuning,
-                                        new MemberChannels(Optional.empty())::to))) {
+                                        MemberDialer.ofClient(Optional.empty()).connections("test")
+                                                ::to))) {
             ManagedChannel channel = ClientPorts.channel(port);
             try {
                 BlockingClientCall<TsoRequest, TsoResponse> call =
@@ -91,7 +92,7 @@ class TsoTuningTest {
                                 CallAdmission.of(pd, pd, PdCallsOf.NO_WAIT),
                                 1,
                                 List.of(calls),
-                                Optional.empty())
+                                MemberDialer.ofClient(Optional.empty()))
                         .services().stream()
                                 .<BindableService>map(
                                         service ->

@@ -1,4 +1,4 @@
-package org.pdtoolkit.pdapi.http;
+package org.pdtoolkit.pdapi.storeconfig;
 
 import java.io.IOException;
 import java.net.http.HttpResponse.BodySubscriber;

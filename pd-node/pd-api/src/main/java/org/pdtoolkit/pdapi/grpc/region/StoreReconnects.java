@@ -1,0 +1,188 @@
+package org.pdtoolkit.pdapi.grpc.region;
+
+import io.grpc.Channel;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.pdapi.grpc.Forwarding;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+
+/**
+ * Makes running stores read the member list again when it has new client URLs (ADR 0033).
+ *
+ * <p>TiKV reads the list whenever it reconnects, and then opens a new region heartbeat stream. A
+ * stream that is older than a URL is therefore ended. TiKV notices that only at its next region
+ * heartbeats, so its poll of the GC safe point, which it repeats and then reconnects, is refused
+ * too. No timestamp request and no store heartbeat fails.
+ *
+ * <p>Thread-safe. Only {@link #awaitStores} blocks.
+ */
+public final class StoreReconnects implements ServerInterceptor {
+    public static final long TICK_MILLIS = 250;
+
+    private static final Logger LOG = LogManager.getLogger(StoreReconnects.class);
+
+    /** The time for the followers, which TiKV asks first, to apply a change of the list. */
+    private static final int SETTLE_TICKS = 4;
+
+    /** The stores are spread over this time, because each reports all its regions again. */
+    private static final int SPREAD_TICKS = 20;
+
+    /** TiKV polls the GC safe point every 10 s. */
+    private static final int NOTICE_TICKS = 48;
+
+    private static final Status RECONNECT =
+            Status.UNAVAILABLE.withDescription(
+                    "the PD members have changed; reconnect to read the member list");
+
+    /** A store's stream and connection, and the client URLs that the store has read. */
+    private record Client(RegionHeartbeatStream stream, SocketAddress address, Set<String> known) {}
+
+    /** A store whose stream was ended, and that has not come back. */
+    private record Pending(Set<String> known, long untilTick) {}
+
+    private final Consensus consensus;
+    private final Function<List<String>, Channel> members;
+    private final List<Client> clients = new ArrayList<>();
+    private final Map<SocketAddress, Pending> pending = new ConcurrentHashMap<>();
+    private Set<String> latest = Set.of();
+    private Set<String> settled = Set.of();
+    private long ticks;
+    private long changedTick;
+    private volatile boolean leaving;
+
+    /**
+     * @param members returns a channel to any member at one of the URLs
+     */
+    public StoreReconnects(
+            HeartbeatStreams streams,
+            Consensus consensus,
+            Function<List<String>, Channel> members) {
+        this.consensus = consensus;
+        this.members = members;
+        streams.openListener(this::onOpen);
+    }
+
+    private Set<String> urls(boolean withOwn) {
+        return consensus.members().stream()
+                .filter(member -> withOwn || member.id() != consensus.memberId())
+                .flatMap(member -> member.clientUrls().stream())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private synchronized void onOpen(RegionHeartbeatStream stream, SocketAddress address) {
+        // A store that was made to reconnect may just have missed a further change.
+        clients.add(new Client(stream, address, pending.isEmpty() ? urls(true) : settled));
+        pending.remove(address);
+    }
+
+    /** Ends a share of the outdated streams. Call every {@link #TICK_MILLIS}. */
+    public void tick() {
+        List<Client> outdated;
+        synchronized (this) {
+            ticks++;
+            pending.values().removeIf(store -> ticks > store.untilTick());
+            clients.removeIf(client -> client.stream().hasEnded());
+            Set<String> now = urls(true);
+            if (!now.equals(latest)) {
+                latest = now;
+                changedTick = ticks;
+            }
+            if (ticks - changedTick >= SETTLE_TICKS || leaving) {
+                settled = latest;
+            }
+            outdated =
+                    clients.stream()
+                            .filter(client -> !client.known().containsAll(settled))
+                            .limit(leaving ? clients.size() : 1 + clients.size() / SPREAD_TICKS)
+                            .toList();
+            outdated.forEach(
+                    client ->
+                            pending.put(
+                                    client.address(),
+                                    new Pending(client.known(), ticks + NOTICE_TICKS)));
+        }
+        outdated.forEach(client -> client.stream().end(RECONNECT));
+    }
+
+    /**
+     * Delays this member's exit while stores depend on it for the member list, and meanwhile passes
+     * their requests for the list to the other members. Takes at most 12 s.
+     *
+     * @param removed whether the member never returns. Otherwise only the stores count that know no
+     *     other member
+     */
+    public void awaitStores(boolean removed) throws InterruptedException {
+        if (!hasDependentStores(removed)) {
+            return;
+        }
+        LOG.info("waiting before the exit until the stores have read the new member list");
+        leaving = true;
+        for (int i = 0; i < NOTICE_TICKS && hasDependentStores(removed); i++) {
+            Thread.sleep(TICK_MILLIS);
+        }
+    }
+
+    private synchronized boolean hasDependentStores(boolean removed) {
+        Set<String> others = urls(false);
+        return Stream.concat(
+                        clients.stream()
+                                .filter(client -> !client.stream().hasEnded())
+                                .map(Client::known),
+                        pending.values().stream().map(Pending::known))
+                .anyMatch(
+                        known ->
+                                !known.containsAll(others)
+                                        && (removed || Collections.disjoint(known, others)));
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (leaving
+                && isCallOf(call, PDGrpc.getGetMembersMethod())
+                && !Forwarding.isForwarded(headers)) {
+            return Forwarding.forward(call, headers, members.apply(List.copyOf(urls(false))));
+        }
+        // A follower's connection carries the calls of many clients.
+        if (!pending.isEmpty()
+                && isCallOf(call, PDGrpc.getGetGCSafePointMethod())
+                && !Forwarding.isForwarded(headers)
+                && pending.containsKey(addressOf(call))) {
+            call.close(RECONNECT, new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        return next.startCall(call, headers);
+    }
+
+    private static boolean isCallOf(ServerCall<?, ?> call, MethodDescriptor<?, ?> method) {
+        return call.getMethodDescriptor().getFullMethodName().equals(method.getFullMethodName());
+    }
+
+    /** Returns the address that identifies a call's connection. */
+    static SocketAddress addressOf(ServerCall<?, ?> call) {
+        return Objects.requireNonNullElse(
+                call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                new InetSocketAddress(0));
+    }
+}

@@ -1,0 +1,164 @@
+package org.pdtoolkit.tests.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.TestHttp;
+import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
+import org.pdtoolkit.wire.pdpb.GetGCSafePointRequest;
+import org.pdtoolkit.wire.pdpb.GetMembersResponse;
+import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.RequestHeader;
+
+/** Replaces the only member under a store that learns no more than an idle TiKV does. */
+class StoresFollowMembersTest {
+    @TempDir Path directory;
+
+    private final int base = Ports.free(6);
+    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final PdEndpoints pd = new PdEndpoints(List.of(url(0), url(1), url(2)));
+    private final TestHttp http = TestHttp.plain();
+
+    /** The store's connection, and the members of the list that it read last. */
+    private PDGrpc.PDBlockingStub leader;
+
+    private List<String> known = List.of(url(0));
+    private CompletableFuture<Void> streamEnded;
+
+    @AfterEach
+    void stop() {
+        pd.close();
+        nodes.forEach(NodeProcess::close);
+    }
+
+    private String url(int member) {
+        return "http://127.0.0.1:" + (base + 2 * member);
+    }
+
+    private NodeProcess start(int member, String... more) {
+        String name = "pd" + member;
+        List<String> flags = new ArrayList<>(List.of(more));
+        flags.addAll(
+                List.of(
+                        "--name=" + name,
+                        "--data-dir=" + directory.resolve(name),
+                        "--client-urls=" + url(member),
+                        "--peer-urls=http://127.0.0.1:" + (base + 2 * member + 1)));
+        NodeProcess node = new NodeProcess(name, flags, directory.resolve(name + ".log"));
+        nodes.add(node);
+        node.start();
+        return node;
+    }
+
+    /** Reads the member list from a known member, and opens a heartbeat stream to the leader. */
+    private boolean reconnect() {
+        Optional<GetMembersResponse> list =
+                known.stream()
+                        .flatMap(url -> pd.members(url).stream())
+                        .filter(found -> found.getLeader().getClientUrlsCount() > 0)
+                        .findFirst();
+        if (list.isEmpty()) {
+            return false;
+        }
+        known =
+                list.get().getMembersList().stream()
+                        .flatMap(member -> member.getClientUrlsList().stream())
+                        .toList();
+        Channel channel = pd.channel(list.get().getLeader().getClientUrls(0));
+        leader = PDGrpc.newBlockingStub(channel);
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        streamEnded = ended;
+        channel.newCall(PDGrpc.getRegionHeartbeatMethod(), CallOptions.DEFAULT)
+                .start(
+                        new ClientCall.Listener<>() {
+                            @Override
+                            public void onClose(Status status, Metadata trailers) {
+                                ended.complete(null);
+                            }
+                        },
+                        new Metadata());
+        // This call follows the stream on the same connection.
+        return poll().equals("OK");
+    }
+
+    /** Polls the GC safe point. TiKV reconnects if that fails. */
+    private String poll() {
+        return EtcdSession.refusal(
+                () ->
+                        leader.getGCSafePoint(
+                                GetGCSafePointRequest.newBuilder()
+                                        .setHeader(
+                                                RequestHeader.newBuilder()
+                                                        .setClusterId(pd.clusterId()))
+                                        .build()));
+    }
+
+    private void awaitVoters(int count) {
+        try (EtcdSession session = EtcdSession.anonymous(url(0))) {
+            Await.until(
+                    "the voters",
+                    () ->
+                            session
+                                            .cluster()
+                                            .memberList(MemberListRequest.getDefaultInstance())
+                                            .getMembersList()
+                                            .stream()
+                                            .filter(
+                                                    member ->
+                                                            !member.getIsLearner()
+                                                                    && member.getClientURLsCount()
+                                                                            > 0)
+                                            .count()
+                                    == count);
+        }
+    }
+
+    @Test
+    void aStoreLearnsOfNewMembersAlsoFromOneThatIsRemoved() throws Exception {
+        NodeProcess first = start(0);
+        pd.awaitServingLeader();
+        Await.until("the first connection", this::reconnect);
+
+        start(1, "--join=" + url(0));
+        streamEnded.get(Await.SECONDS, TimeUnit.SECONDS);
+        assertTrue(poll().contains("the PD members have changed"));
+        assertTrue(reconnect());
+        assertTrue(known.contains(url(1)), known.toString());
+        awaitVoters(2);
+        assertFalse(streamEnded.isDone(), "a promotion changes no URL");
+
+        // The store has not yet polled when the member that it will ask is removed.
+        start(2, "--join=" + url(0));
+        known = List.of(url(0));
+        streamEnded.get(Await.SECONDS, TimeUnit.SECONDS);
+        Await.until(
+                "the removal",
+                () ->
+                        http.outcome("DELETE", url(1) + "/pd/api/v1/members/name/pd0", "")
+                                .matches("(?s)(200|404) .*"));
+        first.awaitOutput("waiting before the exit");
+        assertNotEquals("OK", poll());
+        Await.until("the new leader", () -> reconnect() && !known.contains(url(0)));
+        assertEquals(Set.of(url(1), url(2)), Set.copyOf(known));
+        assertEquals(11, first.await(Await.SECONDS));
+    }
+}
