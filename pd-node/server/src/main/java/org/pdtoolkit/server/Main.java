@@ -229,7 +229,7 @@ public final class Main {
             LogManager.getLogger(Main.class)
                     .warn(
                             "the limit of {} open files allows only {} client connections; raise it"
-                                + " to 65536 with ulimit -n, or LimitNOFILE in a systemd unit",
+                                    + " to 65536 with ulimit -n, or LimitNOFILE in a systemd unit",
                             OpenFiles.PROCESS.limit(),
                             connections);
         }

@@ -166,7 +166,7 @@ final class MemberRefresher implements AutoCloseable {
                 if (own != 0 && urls.clusterId() != own) {
                     problems.add(
                             ("%s belongs to another cluster (%x, expected %x); to use that one,"
-                                 + " delete %s and restart")
+                                            + " delete %s and restart")
                                     .formatted(url, urls.clusterId(), own, file));
                 } else if (urls.clients().isEmpty()) {
                     problems.add(url + " lists no client URLs yet");

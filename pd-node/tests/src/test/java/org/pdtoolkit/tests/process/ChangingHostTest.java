@@ -54,7 +54,7 @@ class ChangingHostTest {
                                         "JAVA_HOME", System.getProperty("java.home"),
                                         "PD_NODE_JAVA_OPTS",
                                                 "-Xmx256m -XX:TieredStopAtLevel=1"
-                                                    + " -Djdk.net.hosts.file="
+                                                        + " -Djdk.net.hosts.file="
                                                         + hosts))) {
             node.start();
             TestHttp http = TestHttp.plain();

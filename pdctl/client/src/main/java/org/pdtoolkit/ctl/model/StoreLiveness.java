@@ -32,9 +32,9 @@ public record StoreLiveness(
     /** What to do if {@link #allSilent}. */
     public static final String ALL_SILENT_STEP =
             "check on one store's host whether TiKV runs. If it does, its log names the PD"
-                + " addresses that it tries: restore the network or the certificates, or restart"
-                + " the stores one by one with the present client URLs in --pd. If it does not,"
-                + " start the stores. Delete no store";
+                    + " addresses that it tries: restore the network or the certificates, or"
+                    + " restart the stores one by one with the present client URLs in --pd. If it"
+                    + " does not, start the stores. Delete no store";
 
     /** PD calls a store disconnected after this time without a heartbeat. */
     private static final long SILENT_MILLIS = Store.DISCONNECTED_MILLIS;

@@ -76,7 +76,7 @@ record RegionSteps(
             plan.found(
                     Situation.REGIONS_UNCONFIRMED,
                     "No store sends heartbeats. The stores may run and serve, but cannot reach"
-                        + " PD.");
+                            + " PD.");
             plan.step(
                     State.NEXT,
                     "To lose nothing, "

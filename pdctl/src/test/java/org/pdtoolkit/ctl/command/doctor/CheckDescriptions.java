@@ -97,8 +97,8 @@ public final class CheckDescriptions {
         add(
                 "urls",
                 "Warns if a member's configured URLs differ from the member list, if only some"
-                    + " members advertise loopback URLs, or if one member's calls to another keep"
-                    + " failing.");
+                        + " members advertise loopback URLs, or if one member's calls to another keep"
+                        + " failing.");
     }
 
     private void regions() {
