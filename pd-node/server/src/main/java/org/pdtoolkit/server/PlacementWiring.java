@@ -80,6 +80,7 @@ final class PlacementWiring implements Wiring {
     private final TsoCounters counters = new TsoCounters();
     private final PlacementMetrics metrics;
     private final MemberClient memberClient;
+    private final TsoCalls timestamps;
 
     PlacementWiring(NodeContext node) {
         this.node = node;
@@ -101,6 +102,19 @@ final class PlacementWiring implements Wiring {
             change.expectLeader();
         }
         memberClient = new MemberClient(node.members());
+        TsoCalls.Tuning tuning =
+                new TsoCalls.Tuning(
+                        node.config().tsoFastPath(), node.config().throttleHeartbeats());
+        timestamps =
+                new TsoCalls(
+                        driver,
+                        driver,
+                        driver,
+                        change,
+                        node.threads().timer(),
+                        counters,
+                        tuning,
+                        channels::to);
         counters.register(node.metrics());
         NodeMetrics.registerPd(node.metrics(), driver, node.announcedVersion());
         metrics = new PlacementMetrics(node.metrics(), driver, driver);
@@ -168,6 +182,10 @@ final class PlacementWiring implements Wiring {
         return CallAdmission.of(driver, driver, change::awaitLeader);
     }
 
+    TsoCalls timestamps() {
+        return timestamps;
+    }
+
     PdLeadership leadership() {
         return driver;
     }
@@ -188,20 +206,10 @@ final class PlacementWiring implements Wiring {
 
     @Override
     public List<PdCalls> calls() {
-        TsoCalls.Tuning tuning =
-                new TsoCalls.Tuning(
-                        node.config().tsoFastPath(), node.config().throttleHeartbeats());
+
         return List.of(
                 new MemberCalls(driver, driver, change),
-                new TsoCalls(
-                        driver,
-                        driver,
-                        driver,
-                        change,
-                        node.threads().timer(),
-                        counters,
-                        tuning,
-                        channels::to),
+                timestamps,
                 new AllocatorCalls(driver, driver),
                 new IdCalls(driver));
     }

@@ -94,7 +94,8 @@ final class RegionWiring implements Wiring {
                         urls ->
                                 relay.to(
                                         Destination.anyMember(
-                                                node.runtime().raftClusterId(), urls)));
+                                                node.runtime().raftClusterId(), urls)),
+                        placement.timestamps()::endStreams);
         queries.register(node.metrics());
         node.runtime().reportRegions(this::holdsRegions);
     }

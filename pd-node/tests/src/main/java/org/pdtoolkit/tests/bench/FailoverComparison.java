@@ -17,7 +17,8 @@ import org.pdtoolkit.tests.support.Await;
  * pd-server, and of pd-server with its shortest timeouts, in turns. Also times the return of a
  * member that restores the quorum.
  *
- * <p>Arguments: pd-node, pd-server, a directory, and the first of six ports.
+ * <p>Arguments: pd-node, pd-server, a directory, the first of six ports, and a number of transfers
+ * to measure instead, or 0.
  */
 public final class FailoverComparison {
     private static final int ROUNDS = 2;
@@ -34,8 +35,11 @@ public final class FailoverComparison {
     private FailoverComparison() {}
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        for (int round = 0; round < ROUNDS; round++) {
-            for (String system : List.of("ours", "theirs", "tuned")) {
+        int transfers = Integer.parseInt(arguments[4]);
+        List<String> systems =
+                transfers > 0 ? List.of("ours", "theirs") : List.of("ours", "theirs", "tuned");
+        for (int round = 0; round < (transfers > 0 ? 1 : ROUNDS); round++) {
+            for (String system : systems) {
                 Path directory = Files.createDirectories(Path.of(arguments[2], system + round));
                 Path config =
                         Files.writeString(
@@ -50,8 +54,8 @@ public final class FailoverComparison {
                                 directory,
                                 port -> port)) {
                     cluster.start();
-                    measure(system, cluster);
-                    for (int i = 0; i < RETURNS && !system.equals("tuned"); i++) {
+                    measure(system, cluster, transfers);
+                    for (int i = 0; transfers == 0 && i < RETURNS && !system.equals("tuned"); i++) {
                         restoreQuorum(system, cluster);
                     }
                 }
@@ -82,10 +86,12 @@ public final class FailoverComparison {
                 () -> cluster.endpoints().members(url).filter(m -> m.hasLeader()).isPresent());
     }
 
-    private static void measure(String system, LocalCluster cluster) {
+    private static void measure(String system, LocalCluster cluster, int transfers) {
         FailoverBench.Result result =
                 FailoverBench.run(
-                        cluster, new FailoverBench.Plan(KILLS, 0, 0, 1, true, killed -> {}));
+                        cluster,
+                        new FailoverBench.Plan(
+                                transfers > 0 ? 0 : KILLS, 0, transfers, 1, true, killed -> {}));
         System.out.println(system + " " + result.json());
         if (!result.holds()) {
             throw new IllegalStateException(system + " broke a guarantee: " + result.violations());

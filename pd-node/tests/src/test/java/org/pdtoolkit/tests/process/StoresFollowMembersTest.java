@@ -3,6 +3,8 @@ package org.pdtoolkit.tests.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.CallOptions;
@@ -10,6 +12,8 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +32,8 @@ import org.pdtoolkit.wire.pdpb.GetGCSafePointRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
+import org.pdtoolkit.wire.pdpb.TsoRequest;
+import org.pdtoolkit.wire.pdpb.TsoResponse;
 
 /** Replaces the only member under a store that learns no more than an idle TiKV does. */
 class StoresFollowMembersTest {
@@ -112,6 +118,24 @@ class StoresFollowMembersTest {
                                         .build()));
     }
 
+    private BlockingClientCall<TsoRequest, TsoResponse> timestamps(PdEndpoints client)
+            throws InterruptedException, StatusException {
+        BlockingClientCall<TsoRequest, TsoResponse> stream =
+                PDGrpc.newBlockingV2Stub(client.channel(url(0))).tso();
+        assertNotNull(timestamp(stream));
+        return stream;
+    }
+
+    private TsoResponse timestamp(BlockingClientCall<TsoRequest, TsoResponse> stream)
+            throws InterruptedException, StatusException {
+        stream.write(
+                TsoRequest.newBuilder()
+                        .setHeader(RequestHeader.newBuilder().setClusterId(pd.clusterId()))
+                        .setCount(1)
+                        .build());
+        return stream.read();
+    }
+
     private void awaitVoters(int count) {
         try (EtcdSession session = EtcdSession.anonymous(url(0))) {
             Await.until(
@@ -138,9 +162,16 @@ class StoresFollowMembersTest {
         pd.awaitServingLeader();
         Await.until("the first connection", this::reconnect);
 
+        BlockingClientCall<TsoRequest, TsoResponse> ofStore = timestamps(pd);
+        PdEndpoints tidb = new PdEndpoints(List.of(url(0)));
+        BlockingClientCall<TsoRequest, TsoResponse> ofTidb = timestamps(tidb);
         start(1, "--join=" + url(0));
         streamEnded.get(Await.SECONDS, TimeUnit.SECONDS);
         assertTrue(poll().contains("the PD members have changed"));
+        assertThrows(StatusException.class, ofStore::read);
+        try (tidb) {
+            assertNotNull(timestamp(ofTidb));
+        }
         assertTrue(reconnect());
         assertTrue(known.contains(url(1)), known.toString());
         awaitVoters(2);

@@ -47,7 +47,15 @@ final class StoreChecks {
     void run(boolean regionsHaveQuorum) {
         stores.refused().forEach(this::refused);
         report.attempt(STORES, this::unregistered);
-        report.attempt(STORES, () -> heartbeats(regionsHaveQuorum));
+        if (stores.allSilent()) {
+            report.failed(
+                    STORES,
+                    "no heartbeats from any store, which suggests that they cannot reach PD: "
+                            + Words.stores(stores.in(State.SILENT)),
+                    StoreLiveness.ALL_SILENT_STEP);
+        } else {
+            report.attempt(STORES, () -> heartbeats(regionsHaveQuorum));
+        }
         report.attempt(GC, this::gcHold);
         report.attempt(SPACE, this::space);
         for (long id : stores.states().keySet()) {
@@ -126,14 +134,7 @@ final class StoreChecks {
     }
 
     private void heartbeats(boolean regionsHaveQuorum) {
-        if (stores.allSilent()) {
-            report.failed(
-                    STORES,
-                    "no heartbeats from any store, which suggests that they cannot reach PD: "
-                            + Words.stores(stores.in(State.SILENT)),
-                    StoreLiveness.ALL_SILENT_STEP);
-            return;
-        }
+
         List<Long> stopped = new ArrayList<>(staying(State.SILENT));
         stopped.removeAll(stores.lockedOut());
         List<Long> silent = withoutPlannedStops(stopped, regionsHaveQuorum);

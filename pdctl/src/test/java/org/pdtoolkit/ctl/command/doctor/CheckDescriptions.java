@@ -96,9 +96,9 @@ public final class CheckDescriptions {
         add("alarms", "Fails if the alarm NOSPACE or CORRUPT is raised.");
         add(
                 "urls",
-                "Warns if a member's configured URLs differ from the member list, if only some"
-                        + " members advertise loopback URLs, or if one member's calls to another keep"
-                        + " failing.");
+                "Warns if a member's configured URLs differ from the member list, if"
+                        + " only some members advertise loopback URLs, or if calls"
+                        + " between two members keep failing.");
     }
 
     private void regions() {

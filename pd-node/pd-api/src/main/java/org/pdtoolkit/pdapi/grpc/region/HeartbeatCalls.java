@@ -65,7 +65,8 @@ public final class HeartbeatCalls implements PdCalls {
                                             client ->
                                                     streams.opened(
                                                             regions(client, wire),
-                                                            StoreReconnects.addressOf(call)))
+                                                            StoreReconnects.addressOf(
+                                                                    call, metadata)))
                                     .startCall(call, metadata);
                         })
                 .forwardedStream(

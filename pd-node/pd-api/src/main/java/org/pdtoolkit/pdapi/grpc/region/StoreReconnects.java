@@ -15,9 +15,9 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,9 +31,10 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
  * Makes running stores read the member list again when it has new client URLs (ADR 0033).
  *
  * <p>TiKV reads the list whenever it reconnects, and then opens a new region heartbeat stream. A
- * stream that is older than a URL is therefore ended. TiKV notices that only at its next region
- * heartbeats, so its poll of the GC safe point, which it repeats and then reconnects, is refused
- * too. No timestamp request and no store heartbeat fails.
+ * stream that is older than a URL is therefore ended, and so is the timestamp stream on the same
+ * connection. TiKV notices that only when it next sends on them, so its poll of the GC safe point,
+ * which it repeats and then reconnects, is refused too. TiDB's connections and store heartbeats are
+ * not affected.
  *
  * <p>Thread-safe. Only {@link #awaitStores} blocks.
  */
@@ -63,6 +64,7 @@ public final class StoreReconnects implements ServerInterceptor {
 
     private final Consensus consensus;
     private final Function<List<String>, Channel> members;
+    private final BiConsumer<Set<SocketAddress>, Status> endTimestampStreams;
     private final List<Client> clients = new ArrayList<>();
     private final Map<SocketAddress, Pending> pending = new ConcurrentHashMap<>();
     private Set<String> latest = Set.of();
@@ -77,7 +79,9 @@ public final class StoreReconnects implements ServerInterceptor {
     public StoreReconnects(
             HeartbeatStreams streams,
             Consensus consensus,
-            Function<List<String>, Channel> members) {
+            Function<List<String>, Channel> members,
+            BiConsumer<Set<SocketAddress>, Status> endTimestampStreams) {
+        this.endTimestampStreams = endTimestampStreams;
         this.consensus = consensus;
         this.members = members;
         streams.openListener(this::onOpen);
@@ -123,6 +127,10 @@ public final class StoreReconnects implements ServerInterceptor {
                                     new Pending(client.known(), ticks + NOTICE_TICKS)));
         }
         outdated.forEach(client -> client.stream().end(RECONNECT));
+        if (!outdated.isEmpty()) {
+            endTimestampStreams.accept(
+                    outdated.stream().map(Client::address).collect(Collectors.toSet()), RECONNECT);
+        }
     }
 
     /**
@@ -164,11 +172,11 @@ public final class StoreReconnects implements ServerInterceptor {
                 && !Forwarding.isForwarded(headers)) {
             return Forwarding.forward(call, headers, members.apply(List.copyOf(urls(false))));
         }
-        // A follower's connection carries the calls of many clients.
+
         if (!pending.isEmpty()
                 && isCallOf(call, PDGrpc.getGetGCSafePointMethod())
                 && !Forwarding.isForwarded(headers)
-                && pending.containsKey(addressOf(call))) {
+                && pending.containsKey(addressOf(call, headers))) {
             call.close(RECONNECT, new Metadata());
             return new ServerCall.Listener<>() {};
         }
@@ -179,10 +187,14 @@ public final class StoreReconnects implements ServerInterceptor {
         return call.getMethodDescriptor().getFullMethodName().equals(method.getFullMethodName());
     }
 
-    /** Returns the address that identifies a call's connection. */
-    static SocketAddress addressOf(ServerCall<?, ?> call) {
-        return Objects.requireNonNullElse(
-                call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-                new InetSocketAddress(0));
+    /**
+     * Returns the address that identifies a store's connection. A follower's connection carries the
+     * calls of many clients, so a forwarded call gets an address that no connection has.
+     */
+    static SocketAddress addressOf(ServerCall<?, ?> call, Metadata headers) {
+        SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        return address == null || Forwarding.isForwarded(headers)
+                ? new InetSocketAddress(0)
+                : address;
     }
 }

@@ -1,9 +1,11 @@
 package org.pdtoolkit.pdapi.grpc.tso;
 
 import io.grpc.Channel;
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -89,6 +91,11 @@ public final class TsoCalls implements PdCalls {
                                                     new TsoRelay(channels, call, metadata)))
                             .startCall(call, metadata);
                 });
+    }
+
+    /** Ends the idle streams of the clients with these addresses. */
+    public void endStreams(Set<SocketAddress> connections, Status status) {
+        served.forEach(stream -> stream.endIfOn(connections, status));
     }
 
     private StreamObserver<TsoRequest> stream(

@@ -3,11 +3,13 @@ package org.pdtoolkit.pdapi.grpc.tso;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -39,6 +41,10 @@ final class TsoRelay {
         this.channels = channels;
         this.call = call;
         this.received = received;
+    }
+
+    SocketAddress clientAddress() {
+        return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     }
 
     /** Returns the leader's response, or {@code null} if there is none. The future never fails. */

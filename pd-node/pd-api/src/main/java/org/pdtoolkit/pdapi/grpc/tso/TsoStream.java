@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.netty.buffer.ByteBuf;
+import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -142,6 +143,14 @@ final class TsoStream implements StreamObserver<TsoRequest> {
     synchronized void onSuccessor() {
         if (!ended && !waiting && change.otherLeader().isPresent()) {
             endAsFollower();
+        }
+    }
+
+    /** Ends an idle stream if it belongs to one of these connections. */
+    synchronized void endIfOn(Set<SocketAddress> connections, Status status) {
+        if (!ended && !waiting && connections.contains(relay.clientAddress())) {
+            markEnded();
+            client.onError(status.asRuntimeException());
         }
     }
 
