@@ -258,35 +258,35 @@ class DoctorTest {
             delimiter = '|',
             textBlock =
                     """
-                    none             |                                 | 4 of 4 stores are up
-                    no stores        |                                 | no store has joined yet
-                    two slow fsyncs  |                                 | fsync p99 is 8 ms
-                    peer being moved |                                 | no region has a missing
-                    slow disk        | disk warning                    | fsync p99 is 256 ms
-                    blocked disk     | disk failed                     | above the largest
-                    plaintext        | certificates warning            | in plaintext
-                    full quota       | quota warning                   | uses 90%
-                    swap             | swap warning                    | pd1 (4.0 KiB)
-                    alarm            | alarms failed                   | disarm NOSPACE
-                    never started    | quorum warning, members warning | member delete id 3
-                    other version    | versions warning                | v8.1.0 and v8.5.0
-                    local URL        | urls warning                    | only loopback
-                    other URL        | urls warning                    | pd1 advertises http://h:1, but
-                    other name       | urls warning                    | pd9 responds at
-                    wrong leader     | priorities warning              | member leader transfer pd2
-                    one down of 3    | ports failed, quorum warning    | start pd-server pd3 with
-                    blocked route    | ports failed                    | pd3 is running, but
-                    no majority      | ports failed, quorum failed, stores warning | recover"
-                    stale leader     | ports failed, quorum failed     | not a majority
-                    store silent     | stores failed, replicas warning | store delete 1
-                    last spare gone  | stores failed, replicas warning | add a new one first
-                    quorum lost      | stores failed, regions failed, replicas warning | dead stores 1, 2
-                    store full       | space failed                    | disk is full on store 1
-                    store low        | space warning                   | low-space-ratio (0.8) on store 1
-                    drain stalls     | scale-in warning                | store cancel-delete 1
-                    peers missing    | replicas warning                | 12 with miss-peer
-                    ids repeat       | ids failed                      | id 5174 is in use
-                    """)
+            none             |                                 | 4 of 4 stores are up
+            no stores        |                                 | no store has joined yet
+            two slow fsyncs  |                                 | fsync p99 is 8 ms
+            peer being moved |                                 | no region has a missing
+            slow disk        | disk warning                    | fsync p99 is 256 ms
+            blocked disk     | disk failed                     | above the largest
+            plaintext        | certificates warning            | in plaintext
+            full quota       | quota warning                   | uses 90%
+            swap             | swap warning                    | pd1 (4.0 KiB)
+            alarm            | alarms failed                   | disarm NOSPACE
+            never started    | quorum warning, members warning | member delete id 3
+            other version    | versions warning                | v8.1.0 and v8.5.0
+            local URL        | urls warning                    | only loopback
+            other URL        | urls warning                    | pd1 advertises http://h:1, but
+            other name       | urls warning                    | pd9 responds at
+            wrong leader     | priorities warning              | member leader transfer pd2
+            one down of 3    | ports failed, quorum warning    | start pd-server pd3 with
+            blocked route    | ports failed                    | pd3 is running, but
+            no majority      | ports failed, quorum failed, stores warning | recover"
+            stale leader     | ports failed, quorum failed     | not a majority
+            store silent     | stores failed, replicas warning | store delete 1
+            last spare gone  | stores failed, replicas warning | add a new one first
+            quorum lost      | stores failed, regions failed, replicas warning | dead stores 1, 2
+            store full       | space failed                    | disk is full on store 1
+            store low        | space warning                   | low-space-ratio (0.8) on store 1
+            drain stalls     | scale-in warning                | store cancel-delete 1
+            peers missing    | replicas warning                | 12 with miss-peer
+            ids repeat       | ids failed                      | id 5174 is in use
+            """)
     void findsTheFaultAndNothingElse(String fault, String found, String phrase) {
         injectInMembers(fault);
 
@@ -362,20 +362,20 @@ class DoctorTest {
             quoteCharacter = '"',
             textBlock =
                     """
-                    config/schedule | {'max-merge-region-size':0}            | set max-merge-region-size 54
-                    config/schedule | {'enable-location-replacement':'false'} | location-replacement true
-                    config/schedule | {'enable-tikv-split-region':'false'}   | TiKV cannot split
-                    config/schedule | {'scheduler-max-waiting-operator':0}   | waiting-operator 5
-                    config/schedule | {'max-store-down-time':'8760h0m0s'}    | down-time 30m
-                    schedulers      | []                                     | add balance-hot-region
-                    checker/affinity?timestamp=true | {'paused':true}        | temporary affinity-checker
-                    config/temporary | [{'name':'schedule.leader-schedule-limit','value':'0',\
-                    'expires_ms':1000}] | temporarily 0, until 1970-01-01T00:00:01Z: PD neither balances
-                    config/region-label/rules | [{'id':'a','labels':[{'key':'schedule','value':'deny',\
-                    'ttl':'48h','start_at':'Mon Mar  2 10:00:00 UTC 2026'}]}] | until 2026-03-04T10:00:00Z
-                    config/region-label/rules | [{'id':'a/b','labels':[{'key':'schedule',\
-                    'value':'deny'}]}] | DELETE /pd/api/v1/config/region-label/rule/a%2Fb
-                    """)
+            config/schedule | {'max-merge-region-size':0}            | set max-merge-region-size 54
+            config/schedule | {'enable-location-replacement':'false'} | location-replacement true
+            config/schedule | {'enable-tikv-split-region':'false'}   | TiKV cannot split
+            config/schedule | {'scheduler-max-waiting-operator':0}   | waiting-operator 5
+            config/schedule | {'max-store-down-time':'8760h0m0s'}    | down-time 30m
+            schedulers      | []                                     | add balance-hot-region
+            checker/affinity?timestamp=true | {'paused':true}        | temporary affinity-checker
+            config/temporary | [{'name':'schedule.leader-schedule-limit','value':'0',\
+            'expires_ms':1000}] | temporarily 0, until 1970-01-01T00:00:01Z: PD neither balances
+            config/region-label/rules | [{'id':'a','labels':[{'key':'schedule','value':'deny',\
+            'ttl':'48h','start_at':'Mon Mar  2 10:00:00 UTC 2026'}]}] | until 2026-03-04T10:00:00Z
+            config/region-label/rules | [{'id':'a/b','labels':[{'key':'schedule',\
+            'value':'deny'}]}] | DELETE /pd/api/v1/config/region-label/rule/a%2Fb
+            """)
     void namesWhatBlocksScheduling(String path, String response, String phrase) {
         responses.put(path, response);
         Cli cli = doctor();
