@@ -308,7 +308,7 @@ public final class ResourceGroups implements LeaderService {
     }
 
     /** Deletes a group, even if it may be lost or its stored settings cannot be parsed. */
-    CompletableFuture<Void> delete(GroupId id) {
+    public CompletableFuture<Void> delete(GroupId id) {
         TermState now = held();
         if (!unreadable.contains(id.settingsKey()) && (id.isDefault() || !mayBeLost(id))) {
             requireKeyspace(now, id);
