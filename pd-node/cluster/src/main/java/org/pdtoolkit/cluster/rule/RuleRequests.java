@@ -15,12 +15,14 @@ import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleChange;
 import org.pdtoolkit.schedule.rule.RuleGroup;
 import org.pdtoolkit.schedule.rule.RuleInput;
+import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
@@ -92,7 +94,30 @@ public final class RuleRequests {
         }
         RuleChange change = RuleRecords.change(current);
         rules.forEach(change::set);
-        return plan(current, change, writes);
+        try {
+            return plan(current, change, writes);
+        } catch (RuleRefused refused) {
+            // PD first changes max-replicas, and blames the request if that is not possible.
+            if (refused.kind() == RuleRefused.Kind.LIST
+                    && after != before
+                    && !followsSettings(current)) {
+                throw new RuleRefused(RuleRefused.Kind.CONTENT, refused.getMessage());
+            }
+            throw refused;
+        }
+    }
+
+    private static boolean followsSettings(Cluster current) {
+        Rule expected = RuleSet.defaultRule(current.settings());
+        Rule rule = current.rules().get(expected.groupId(), expected.id());
+        return rule != null && rule.span().equals(KeySpan.ALL) && hasReplicasOf(rule, expected);
+    }
+
+    /** Returns whether two rules agree in all that the replication settings determine. */
+    public static boolean hasReplicasOf(Rule rule, Rule other) {
+        return rule.count() == other.count()
+                && rule.locationLabels().equals(other.locationLabels())
+                && rule.isolationLevel().equals(other.isolationLevel());
     }
 
     /** Applies the operations in order. */

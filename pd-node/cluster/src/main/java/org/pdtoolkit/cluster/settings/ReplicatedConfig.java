@@ -12,6 +12,7 @@ import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.record.StoreLimitConfig;
 import org.pdtoolkit.cluster.rule.RuleRecords;
+import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.cluster.store.StoreRecords;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyRange;
@@ -198,9 +199,7 @@ public final class ReplicatedConfig {
         if (rule == null || !rule.span().equals(KeySpan.ALL)) {
             throw new ApiException(ConfigErrors.RULES_DECIDE);
         }
-        if (rule.count() != before.count()
-                || !rule.locationLabels().equals(before.locationLabels())
-                || !rule.isolationLevel().equals(before.isolationLevel())) {
+        if (!RuleRequests.hasReplicasOf(rule, before)) {
             throw new ApiException(ConfigErrors.RULE_DIFFERS);
         }
         RuleSet changed =

@@ -282,10 +282,8 @@ public final class PlacementDriver
      * Tells the next leader why this one hands over. Needs no "cluster" thread, which may be stuck.
      */
     public void noteStuckTransfer(long heir, String thread, long stalledMillis) {
-        CompletableFuture<?> unused =
-                store.put(
-                        ElectionHistory.stuckNote(
-                                new KeyPath(clusterId()), heir, thread, stalledMillis));
+        kv.putAndForget(
+                ElectionHistory.stuckNote(new KeyPath(clusterId()), heir, thread, stalledMillis));
     }
 
     /** Returns whether this member serves timestamps now. Thread-safe. */

@@ -33,6 +33,11 @@ public final class OwnerThreadKv {
         this.owner = owner;
     }
 
+    /** Writes without a callback, and so from any thread. A failure is not reported. */
+    public void putAndForget(Op.Put put) {
+        CompletableFuture<?> unused = kv.put(put);
+    }
+
     /**
      * Returns a client whose writes succeed only if this member is leader in the given Raft term;
      * see {@link ReplicatedKv#asLeaderOf}.

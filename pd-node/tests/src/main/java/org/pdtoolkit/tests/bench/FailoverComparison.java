@@ -25,6 +25,9 @@ public final class FailoverComparison {
     private static final int KILLS = 3;
     private static final int RETURNS = 2;
 
+    /** pd-server gives up the leadership if it campaigns more than three times in five minutes. */
+    private static final int PD_TRANSFERS_MAX = 6;
+
     /** How long the quorum stays lost. Both servers' leaders and leases have expired by then. */
     private static final Duration OUTAGE = Duration.ofSeconds(8);
 
@@ -54,7 +57,12 @@ public final class FailoverComparison {
                                 directory,
                                 port -> port)) {
                     cluster.start();
-                    measure(system, cluster, transfers);
+                    measure(
+                            system,
+                            cluster,
+                            system.equals("ours")
+                                    ? transfers
+                                    : Math.min(transfers, PD_TRANSFERS_MAX));
                     for (int i = 0; transfers == 0 && i < RETURNS && !system.equals("tuned"); i++) {
                         restoreQuorum(system, cluster);
                     }

@@ -236,4 +236,16 @@ class RuleRecordsTest {
         assertNull(pd.store.records().get("region_label/brief"));
         assertEquals(1, pd.cluster.labels().get("mixed").labels().size());
     }
+
+    @Test
+    void anInvalidDefaultRuleGetsTheStatusThatPdGivesIt() {
+        String learners = "[{'group_id':'pd','id':'default','role':'learner','count':2}]";
+        assertEquals(500, pd.reply("POST", RULES, learners).status());
+        pd.call(
+                "POST",
+                RULES,
+                "[{'group_id':'pd','id':'default','role':'voter','count':3,"
+                        + "'location_labels':['zone']}]");
+        assertEquals(400, pd.reply("POST", RULES, learners).status());
+    }
 }
