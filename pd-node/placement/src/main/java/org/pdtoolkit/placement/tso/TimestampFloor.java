@@ -42,7 +42,7 @@ public final class TimestampFloor {
 
     /**
      * The save intervals by which the floor stays below the limit. Each of several elections in
-     * quick succession adds one interval.
+     * quick succession adds a little.
      */
     private static final long HEADROOM_INTERVALS = 20;
 
