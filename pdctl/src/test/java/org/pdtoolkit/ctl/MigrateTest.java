@@ -697,4 +697,15 @@ class MigrateTest {
                         });
         assertFailed(0, run("migrate", "verify", file, "--wait", "5m"));
     }
+
+    @Test
+    void theCheckNamesTheCopyOfAKeyspacesServiceSafePoint() {
+        serve(
+                "v1/gc/safepoint",
+                "{'service_gc_safe_points':[{'service_id':'cdc@keyspace-1',"
+                        + "'safe_point':70,'expired_at':99999999999}]}");
+        Cli cli = run("migrate", "check");
+        assertFailed(0, cli);
+        assertTrue(cli.out().contains("service safe point cdc@keyspace-1 is"), cli.out());
+    }
 }

@@ -308,4 +308,15 @@ class OkToStopTest {
         assertEquals(found, String.join(", ", verdicts), out);
         assertTrue(out.contains(phrase), out);
     }
+
+    @Test
+    void aRegionThatHasNotReportedYetGivesATimeToAskAgain() {
+        stores();
+        oneRegion("1 2 3", "'approximate_size':0");
+        Cli cli = okToStop("4 --no-wait");
+        String error = cli.err().replaceAll("\\s+", " ");
+        assertEquals(7, cli.exit(), error);
+        assertTrue(error.contains("not known yet whether it is ok to stop store 4"), error);
+        assertTrue(error.contains("ask again in 65 s"), error);
+    }
 }

@@ -66,7 +66,7 @@ public final class StorageCheck {
     }
 
     /**
-     * Like {@link #of(Path, Storage)}, for a caller that goes on to use the {@link #machine}.
+     * Like {@link #of(Path, Storage)}, for a caller that then uses the {@link #machine}.
      *
      * @param loader loads the key-value store, which reads and decodes all of its records
      */

@@ -410,9 +410,9 @@ public final class SafePoints {
 
     /**
      * Returns the copy that releases before 0.7.0 made of a keyspace's service, under its bare
-     * name. Nothing advances that copy any more. It equals the keyspace's own barrier, which tells
-     * it from another service of that name, but only until the first copy under the new name is
-     * written.
+     * name. Nothing advances that copy any more. It equals the keyspace's own barrier, which
+     * distinguishes it from another service of that name, but only until the first copy under the
+     * new name is written.
      */
     CompletableFuture<Optional<Barrier>> oldCopy(GcScope own, Bytes service, Bytes copy) {
         return store.read(

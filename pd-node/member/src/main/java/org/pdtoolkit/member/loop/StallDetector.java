@@ -55,7 +55,7 @@ public final class StallDetector {
     private volatile String longestStalled = "";
     private volatile TransferListener listener = (heir, thread, millis) -> {};
 
-    /** The member of which the listener was told at the last tick. Only the consensus thread. */
+    /** The heir that the listener got at the last tick. Used only by the consensus thread. */
     private long announcedHeir;
 
     StallDetector(RuntimeOptions options) {
@@ -74,8 +74,8 @@ public final class StallDetector {
         threads.add(new Watched(name, steps));
     }
 
-    public void onTransfer(TransferListener told) {
-        listener = told;
+    public void onTransfer(TransferListener listener) {
+        this.listener = listener;
     }
 
     void tick() {

@@ -110,8 +110,8 @@ public final class Outbound {
             }
 
             @Override
-            public void start(Listener2 told) {
-                listener = told;
+            public void start(Listener2 listener) {
+                this.listener = listener;
                 refresh();
             }
 

@@ -278,9 +278,7 @@ public final class PlacementDriver
         return servingTerm != null && !isBypassed();
     }
 
-    /**
-     * Tells the next leader why this one hands over. Needs no "cluster" thread, which may be stuck.
-     */
+    /** Stores the reason of a handover. Needs no "cluster" thread, which may be stuck. */
     public void noteStuckTransfer(long heir, String thread, long stalledMillis) {
         kv.putAndForget(
                 ElectionHistory.stuckNote(new KeyPath(clusterId()), heir, thread, stalledMillis));

@@ -117,7 +117,9 @@ public final class ElectionHistory implements EventSink {
                 (result, error) -> written.complete(null));
     }
 
-    /** Returns the write that tells the next leader that this one has failed. Thread-safe. */
+    /**
+     * Returns the write from which the next leader learns that this one has failed. Thread-safe.
+     */
     public static Op.Put stuckNote(KeyPath keys, long heir, String thread, long stalledMillis) {
         String reason = STUCK + thread + ", for " + stalledMillis / 1_000 + " s";
         return Op.Put.of(
