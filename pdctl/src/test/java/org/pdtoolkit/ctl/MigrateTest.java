@@ -246,9 +246,9 @@ class MigrateTest {
                         "TiCDC")) {
             assertTrue(forth.out().contains(text), text + " in " + forth.out());
         }
-
+        change("v1/gc/safepoint", "ticdc", "cdc@keyspace-1");
         serve("v1/members/elections", "[]");
-        assertTrue(run("migrate", "check").out().contains("the audit log"));
+        assertTrue(run("migrate", "check").out().matches("(?s).*@keyspace-1 is.*the audit log.*"));
     }
 
     @ParameterizedTest
@@ -696,16 +696,5 @@ class MigrateTest {
                             }
                         });
         assertFailed(0, run("migrate", "verify", file, "--wait", "5m"));
-    }
-
-    @Test
-    void theCheckNamesTheCopyOfAKeyspacesServiceSafePoint() {
-        serve(
-                "v1/gc/safepoint",
-                "{'service_gc_safe_points':[{'service_id':'cdc@keyspace-1',"
-                        + "'safe_point':70,'expired_at':99999999999}]}");
-        Cli cli = run("migrate", "check");
-        assertFailed(0, cli);
-        assertTrue(cli.out().contains("service safe point cdc@keyspace-1 is"), cli.out());
     }
 }
