@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -11,7 +12,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.CRC32;
+import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.DurableFiles;
+import org.pdtoolkit.storage.support.FileAccess;
 
 /**
  * A file that records how far the Raft log has reached, so that a start can detect a log that has
@@ -28,7 +31,11 @@ public record CommitMark(ClusterIdentity identity, long index) {
 
     private static final int BYTES = 3 * 17 + 9;
 
-    /** Returns the mark, or empty if the file is missing or damaged. */
+    /**
+     * Returns the mark, or empty if the file is missing or damaged.
+     *
+     * @throws StorageException.Failed if access is denied, which would turn the check off for good
+     */
     public static Optional<CommitMark> read(Path dataDir) {
         Path file = dataDir.resolve(NAME);
         try {
@@ -41,6 +48,8 @@ public record CommitMark(ClusterIdentity identity, long index) {
                     new CommitMark(
                             new ClusterIdentity(field(text, 0), field(text, 1)), field(text, 2));
             return Arrays.equals(line, mark.encode()) ? Optional.of(mark) : Optional.empty();
+        } catch (AccessDeniedException e) {
+            throw new StorageException.Failed(FileAccess.explain(e).orElse(e.toString()), e);
         } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
             return Optional.empty();
         }
