@@ -105,16 +105,17 @@ public final class SnapshotTransfer {
     }
 
     /**
-     * Deletes the snapshots that will never be installed: those up to the applied index, and those
-     * that an earlier process received. A member sends snapshots from its store, and a restart
-     * needs none. Costs nothing if there are none. Thread-safe.
+     * Deletes the snapshots that will never be installed: those below the applied index, and those
+     * that an earlier process received. The snapshot at the applied index stays, because the log
+     * may not have been reset yet, and a start then needs it to explain the state. Costs nothing if
+     * there are none. Thread-safe.
      */
     void deleteObsolete(long appliedIndex) {
-        if (!leftovers && received.floorKey(appliedIndex) == null) {
+        if (!leftovers && received.lowerKey(appliedIndex) == null) {
             return;
         }
         synchronized (received) {
-            received.headMap(appliedIndex, true).clear();
+            received.headMap(appliedIndex, false).clear();
             try {
                 files.retain(received.size());
                 leftovers = false;
