@@ -53,7 +53,7 @@ class ChangingHostTest {
                                         "PD_NODE_DIST", lib.getParent().toString(),
                                         "JAVA_HOME", System.getProperty("java.home"),
                                         "PD_NODE_JAVA_OPTS",
-                                                "-Xmx256m -XX:TieredStopAtLevel=1"
+                                                "-Xmx900m -XX:TieredStopAtLevel=1"
                                                         + " -Djdk.net.hosts.file="
                                                         + hosts))) {
             node.start();
