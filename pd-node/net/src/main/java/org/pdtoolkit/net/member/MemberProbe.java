@@ -50,7 +50,7 @@ public final class MemberProbe {
                     .setFullMethodName("grpc.health.v1.Health/Check")
                     .build();
 
-    /** The statuses of a server that was reached, but does not tell this caller who it is. */
+    /** The statuses of a server that was reached, but refuses to report its identity. */
     private static final Set<Status.Code> REFUSALS =
             EnumSet.of(
                     Status.Code.UNIMPLEMENTED,
