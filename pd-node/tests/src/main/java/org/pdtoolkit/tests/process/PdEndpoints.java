@@ -93,14 +93,20 @@ public final class PdEndpoints implements AutoCloseable {
     }
 
     /**
-     * Returns the members as a running member sees them, however slowly it responds. If it never
-     * does, the error has the status of the last call.
+     * Returns the members as a running member sees them, however slowly it responds. A member that
+     * is starting responds with an error in the header and no members, and is asked again. If it
+     * never responds, the error has the outcome of the last call.
      */
     public GetMembersResponse awaitMembers(String url) {
-        return Await.success(
-                "the members at " + url,
-                () -> getMembers(url),
-                StatusRuntimeException.class::isInstance);
+        String what = "the members at " + url;
+        return Await.value(
+                what,
+                () ->
+                        Await.success(
+                                what,
+                                () -> getMembers(url),
+                                StatusRuntimeException.class::isInstance),
+                response -> !response.getHeader().hasError());
     }
 
     /** Returns the member that names itself as the leader, which it does only while it serves. */
