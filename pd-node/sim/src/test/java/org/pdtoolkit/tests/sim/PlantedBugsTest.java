@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.mutation.PatchedClasses;
+import org.pdtoolkit.tests.support.LongSlice;
 
 /**
  * Verifies that the simulation detects each injected bug. Otherwise a passing run would prove
@@ -46,14 +48,19 @@ class PlantedBugsTest {
 
     /** Tagged long, because each bug loads and compiles the whole server again. */
     @Tag("long")
+    @Tag(LongSlice.SHARED)
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("serverBugs")
     void isFoundInTheWholeServer(ServerBug bug) {
         PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
         Object found =
                 product.call("tests.sim.PlantedBugsTest", "firstServerSeed", bug.violation());
 
         requireFound(bug, (long) found);
+    }
+
+    static List<ServerBug> serverBugs() {
+        return LongSlice.share(List.of(ServerBug.values()));
     }
 
     @ParameterizedTest

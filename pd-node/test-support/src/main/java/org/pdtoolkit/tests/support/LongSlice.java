@@ -1,6 +1,8 @@
 package org.pdtoolkit.tests.support;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestTag;
@@ -15,6 +17,9 @@ import org.junit.platform.launcher.PostDiscoveryFilter;
 public final class LongSlice implements PostDiscoveryFilter {
     static final int SLICES = 10;
     private static final TestTag LONG = TestTag.create("long");
+
+    /** The tag of a long test that every slice runs, each with its {@link #share} of the cases. */
+    public static final String SHARED = "shared-by-slices";
 
     private final Optional<Long> commit;
     private final boolean only;
@@ -33,6 +38,18 @@ public final class LongSlice implements PostDiscoveryFilter {
         return Optional.ofNullable(Long.getLong("test.slice"));
     }
 
+    /** Returns the running slice's tenth of at least ten cases, or all of them in any other run. */
+    public static <T> List<T> share(List<T> cases) {
+        return share(cases, commit());
+    }
+
+    static <T> List<T> share(List<T> cases, Optional<Long> commit) {
+        return IntStream.range(0, cases.size())
+                .filter(index -> commit.map(number -> (index - number) % SLICES == 0).orElse(true))
+                .mapToObj(cases::get)
+                .toList();
+    }
+
     @Override
     public FilterResult apply(TestDescriptor test) {
         if (commit.isEmpty() || !(test.getSource().orElse(null) instanceof MethodSource method)) {
@@ -40,6 +57,9 @@ public final class LongSlice implements PostDiscoveryFilter {
         }
         if (!test.getTags().contains(LONG)) {
             return FilterResult.includedIf(!only);
+        }
+        if (test.getTags().contains(TestTag.create(SHARED))) {
+            return FilterResult.included("every slice runs a share of its cases");
         }
         // The tests of a long class stay together, because they may share a costly set-up.
         boolean wholeClass = test.getParent().orElseThrow().getTags().contains(LONG);

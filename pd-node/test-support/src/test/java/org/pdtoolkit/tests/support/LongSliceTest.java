@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,13 @@ class LongSliceTest {
 
     @Tag("long")
     static class Whole implements Mixed {}
+
+    static class Shared {
+        @Test
+        @Tag("long")
+        @Tag(LongSlice.SHARED)
+        void cases() {}
+    }
 
     private static List<String> selected(Class<?> tests, Optional<Long> commit, boolean only) {
         LauncherConfig config =
@@ -77,6 +85,21 @@ class LongSliceTest {
                         .flatMap(List::stream)
                         .sorted()
                         .toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1_237})
+    void anyTenCommitsRunEachCaseOfASharedTestOnce(long first) {
+        List<Integer> cases = IntStream.range(0, 11).boxed().toList();
+        assertEquals(LongSlice.SLICES, tenCommits(Shared.class, first, true).size());
+        assertEquals(
+                cases,
+                LongStream.range(first, first + LongSlice.SLICES)
+                        .boxed()
+                        .flatMap(commit -> LongSlice.share(cases, Optional.of(commit)).stream())
+                        .sorted()
+                        .toList());
+        assertEquals(cases, LongSlice.share(cases, Optional.empty()));
     }
 
     @Test
