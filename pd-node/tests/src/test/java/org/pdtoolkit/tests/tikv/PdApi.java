@@ -8,7 +8,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.TestHttp;
 
@@ -18,11 +18,11 @@ final class PdApi {
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final LocalCluster cluster;
+    private final PdEndpoints members;
     private final TestHttp http = TestHttp.plain();
 
-    PdApi(LocalCluster cluster) {
-        this.cluster = cluster;
+    PdApi(PdEndpoints members) {
+        this.members = members;
     }
 
     JsonNode get(String path) {
@@ -40,7 +40,7 @@ final class PdApi {
                 "status 200 for " + method + " " + path,
                 RETRY_TIMEOUT,
                 () -> {
-                    String leader = cluster.clientUrl(cluster.awaitLeader(RETRY_TIMEOUT));
+                    String leader = members.awaitServingLeader();
                     send(method, leader + "/pd/api/v1" + path, body).ifPresent(response::set);
                     return response.get() != null;
                 });

@@ -115,7 +115,7 @@ class RealTidbTest {
         cluster = new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
         cluster.start();
         cluster.awaitAll(Await.LIMIT);
-        pd = new PdApi(cluster);
+        pd = new PdApi(cluster.endpoints());
 
         tikv = new TikvProcess(tikvBinary, directory.resolve("tikv"), cluster.clientUrls());
         tikv.start();

@@ -134,7 +134,7 @@ class RealTikvTest {
         cluster = new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
         cluster.start();
         cluster.awaitAll(Await.LIMIT);
-        pd = new PdApi(cluster);
+        pd = new PdApi(cluster.endpoints());
         pd.call("POST", "/config", SCHEDULE);
         for (int i = 0; i < REPLICAS; i++) {
             addStore();
