@@ -111,19 +111,58 @@ source_commit() {
         echo None
 }
 
-# Sets jvm_flags to the JVM flags of pd-node. PD_NODE_JAVA_OPTS replaces the heap and collector
-# flags and may add others.
+# Sets heap_mib to the size in PD_NODE_HEAP, or to nothing if that is unset.
+find_heap_size() {
+    heap_mib=''
+    [[ -n ${PD_NODE_HEAP:-} ]] || return 0
+    [[ $PD_NODE_HEAP =~ ^([1-9][0-9]{0,6})\ ?([mMgG])(i?[bB])?$ ]] ||
+        fail 2 "pd-node: invalid PD_NODE_HEAP '$PD_NODE_HEAP': expected a whole number of MiB or GiB, such as 4GiB"
+    heap_mib=${BASH_REMATCH[1]}
+    [[ ${BASH_REMATCH[2]} == [mM] ]] || heap_mib=$((heap_mib * 1024))
+}
+
+# Sets memory_limit to the bytes that this process's cgroup v2 may use, if the machine has more:
+# find_memory_limit [ROOT]. Older JVMs miss that limit since Linux 6.12, which omits it from /proc/cgroups.
+find_memory_limit() {
+    local system=${1:-} line group='' bytes kib
+    memory_limit=''
+    [[ -r $system/proc/self/cgroup ]] && read -r _ kib _ 2>/dev/null <"$system/proc/meminfo" || return 0
+    while IFS= read -r line; do
+        [[ $line != 0::/* ]] || group=${line#0::}
+    done <"$system/proc/self/cgroup"
+    while [[ -n $group ]]; do
+        if read -r bytes 2>/dev/null <"$system/sys/fs/cgroup$group/memory.max" &&
+            [[ $bytes =~ ^[1-9][0-9]{0,17}$ ]] && ((bytes < ${memory_limit:-kib * 1024})); then
+            memory_limit=$bytes
+        fi
+        [[ $group != / ]] || break
+        group=${group%/*}
+        group=${group:-/}
+    done
+}
+
+# Sets jvm_flags to the JVM flags of pd-node. PD_NODE_HEAP sets the heap's limit. PD_NODE_JAVA_OPTS
+# replaces the heap and collector flags and may add others.
 # Five times higher compile thresholds halve the CPU cost of startup. The network libraries are
 # still compiled early, because a timestamp costs ten times as much until they are.
 find_node_flags() {
-    local dist=$1 path pages=''
+    local dist=$1 path pages='' heap_mib memory_limit
+    find_heap_size
     # Followers wait 0.7 seconds for a silent leader. With a million regions, a full collection of
     # the parallel collector takes longer than that. G1 needs no full collection and keeps its
     # pauses near 0.1 seconds. With its default tuning, G1 would use 50% more memory.
     local defaults="-XX:+UseG1GC -XX:MaxGCPauseMillis=100 -XX:GCTimeRatio=4"
     # The heap may grow to half the memory of the machine or container. Compressed references cap it
     # near 30 GiB; the node's estimates of its memory assume them.
-    defaults+=' -Xms256m -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops'
+    if [[ -n $heap_mib ]]; then
+        defaults+=" -Xms$((heap_mib < 256 ? heap_mib : 256))m"
+    else
+        defaults+=' -Xms256m -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops'
+        find_memory_limit
+        if [[ -n $memory_limit && ${JAVA_TOOL_OPTIONS:-}${JDK_JAVA_OPTIONS:-} != *MaxRAM=* ]] && ((java_major < 25)); then
+            defaults+=" -XX:MaxRAM=$memory_limit"
+        fi
+    fi
     defaults+=' -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=17 -XX:G1ExpandByPercentOfAvailable=5'
     # Collect after a minute without a collection. Otherwise the garbage of an idle member slowly fills
     # the whole young generation, and the heap never shrinks after a peak.
@@ -133,7 +172,8 @@ find_node_flags() {
     if read -r pages 2>/dev/null </sys/kernel/mm/transparent_hugepage/enabled && [[ $pages != *'[never]'* ]]; then
         defaults+=' -XX:+UseTransparentHugePages'
     fi
-    IFS=$' \t\r\n' read -r -d '' -a jvm_flags <<<"-XX:CompileThresholdScaling=5 ${PD_NODE_JAVA_OPTS:-$defaults}" || true
+    local chosen="${heap_mib:+-Xmx${heap_mib}m} ${PD_NODE_JAVA_OPTS:-$defaults}"
+    IFS=$' \t\r\n' read -r -d '' -a jvm_flags <<<"-XX:CompileThresholdScaling=5 $chosen" || true
     # Keep the optimising compiler from compiling the loops that read jars at startup.
     jvm_flags+=(-XX:Tier4BackEdgeThreshold=200000 -XX:Tier4CompileThreshold=75000 -XX:CompileCommand=quiet)
     # With its default inlining, that compiler compiles Netty's deep call chains again for each caller.

@@ -178,6 +178,19 @@ tests:
         exp_samples:
           - {labels: '{alertname="PdHeapAlmostFull"}', value: 1}
 
+  - name: PdRegionsOutgrowHeap
+    interval: 1m
+    input_series:
+      - series: 'pd_region_cache_regions{job="pd",cluster="main",instance="pd1"}'
+        values: '81x90'
+      - series: 'pd_region_cache_capacity{job="pd",cluster="main",instance="pd1"}'
+        values: '100x90'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="PdRegionsOutgrowHeap"}', value: 1}
+
   - name: PdRegionHeartbeatsShed
     interval: 1m
     input_series:

@@ -128,6 +128,15 @@ groups:
           summary: "The heap of {{ $labels.instance }} has stayed above 85% for 15 minutes."
           next_step: "Raise the heap size; see sizing.md."
 
+      - alert: PdRegionsOutgrowHeap
+        expr: pd_region_cache_regions{job=~"pd|.+-.+-pd"} / pd_region_cache_capacity{job=~"pd|.+-.+-pd"} > 0.8
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has over 80% of the regions that its heap holds; all members run out together."
+          next_step: "Run pdctl doctor, which names the heap to set; see sizing.md."
+
       - alert: PdRegionHeartbeatsShed
         expr: rate(pd_region_reports_shed_total{job=~"pd|.+-.+-pd"}[5m]) > 0
         for: 15m

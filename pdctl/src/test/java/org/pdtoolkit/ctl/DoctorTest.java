@@ -201,6 +201,8 @@ class DoctorTest {
                             "etcd_mvcc_db_total_size_in_bytes"
                                     + " 9\netcd_server_quota_backend_bytes 10\n");
             case "plaintext" -> metrics("pd_client_plaintext_urls 1\n");
+            case "small heap" ->
+                    metrics("pd_region_cache_regions 1000000\npd_region_cache_capacity 1.2E6\n");
             case "swap" -> metrics("process_swap_bytes 4096\n");
             case "alarm" ->
                     responses.put(
@@ -233,6 +235,8 @@ class DoctorTest {
                             "stores?state=0&state=1&state=2",
                             "500 '[PD:cluster:ErrNotBootstrapped]no'");
             case "store silent" -> stores("Down", "Up", "Up", "Up");
+            case "zone silent" ->
+                    stores(("Up,".repeat(3) + "Down,".repeat(5) + "Down").split(",", -1));
             case "last spare gone" -> stores("Down", "Up", "Up");
             case "quorum lost" -> stores("Down", "Disconnected", "Up", "Up", "Up");
             case "store low" -> stores("Up 9GiB", "Up", "Up");
@@ -267,6 +271,8 @@ class DoctorTest {
             plaintext        | certificates warning            | in plaintext
             full quota       | quota warning                   | uses 90%
             swap             | swap warning                    | pd1 (4.0 KiB)
+            small heap       | heap warning                    | PD_NODE_HEAP=2048MiB
+            zone silent      | stores failed, replicas warning | look for a common cause
             alarm            | alarms failed                   | disarm NOSPACE
             never started    | quorum warning, members warning | member delete id 3
             other version    | versions warning                | v8.1.0 and v8.5.0

@@ -27,9 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 
-/**
- * Tests {@code migrate} against two mock members of pd-server. JSON is written with apostrophes.
- */
+/** Tests {@code migrate} against two mock members of pd-server. JSON has apostrophes here. */
 class MigrateTest {
     private static final String CONFIG =
             """
@@ -309,6 +307,8 @@ class MigrateTest {
         members.get(0)
                 .on("MemberList", call -> call.reply(proto(2, proto(1, 1, 2, "pd1", 4, url(0)))));
         assertFailed(7, run("migrate", "check"), "members");
+        serve("v1/regions/count", "{'count':4000000}");
+        assertFailed(7, run("migrate", "check"), "members", "size");
     }
 
     private String record() {

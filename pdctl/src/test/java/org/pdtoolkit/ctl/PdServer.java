@@ -177,7 +177,8 @@ public final class PdServer implements AutoCloseable {
             requests.add((call + " " + body).strip());
             requests.notifyAll();
         }
-        Reply reply = next(call);
+        // pd-server ignores this parameter of pd-node.
+        Reply reply = next(call.replaceFirst("\\?hottest=\\d+$", ""));
         try {
             reply.gate().await();
         } catch (InterruptedException e) {

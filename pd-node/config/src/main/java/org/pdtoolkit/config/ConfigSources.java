@@ -26,7 +26,8 @@ import org.pdtoolkit.config.UnimplementedOptions.Effect;
  * key or environment variable causes only a warning, as in PD.
  */
 final class ConfigSources {
-    private static final String JAVA_OPTIONS = "PD_NODE_JAVA_OPTS";
+    private static final Set<String> LAUNCHER_VARIABLES =
+            Set.of("PD_NODE_JAVA_OPTS", "PD_NODE_HEAP");
     private static final String ENVIRONMENT_PREFIX = "PD_NODE_";
     private static final String ETCD_PREFIX = "ETCD_";
 
@@ -186,7 +187,7 @@ final class ConfigSources {
                                 defaultVariables.add(
                                         DEFAULT_VARIABLES.get(variable), text, variable);
                             } else if (variable.startsWith(ENVIRONMENT_PREFIX)
-                                    && !variable.equals(JAVA_OPTIONS)) {
+                                    && !LAUNCHER_VARIABLES.contains(variable)) {
                                 // Warn instead of failing: Kubernetes sets PD_NODE_* variables for
                                 // a service named pd-node.
                                 warnings.add(

@@ -128,11 +128,14 @@ final class ManPages {
 
     private void launcherVariables() {
         item(
+                "\\fBPD_NODE_HEAP",
+                "The largest heap, such as 4GiB or 512MiB. By default the heap may grow to half"
+                        + " the memory of the machine or container, up to about 30 GiB; set it"
+                        + " where several members or other services share a machine.");
+        item(
                 "\\fBPD_NODE_JAVA_OPTS",
                 "Replaces the JVM's heap and collector flags of \\fBscripts/pd-node\\fR."
-                        + " By default the heap may grow to half the memory of the machine or"
-                        + " container, up to about 30 GiB; set it where several members or other"
-                        + " services share a machine.");
+                        + " A heap size in it overrides \\fBPD_NODE_HEAP\\fR.");
         item(
                 "\\fBPD_NODE_PLUGIN_DIR",
                 "The directory with the jars of further storage backends and their libraries."

@@ -27,6 +27,14 @@ public interface PdLeadership {
     }
 
     /**
+     * Returns this member while it leads, but still loads its regions. It then serves timestamps
+     * and ids, although {@link #serving} is false and {@link #leader} is empty.
+     */
+    default Optional<Member> loadingLeader() {
+        return Optional.empty();
+    }
+
+    /**
      * Returns whether another member is Raft leader while this node's election loop is stalled, and
      * so can neither step down nor follow. {@link #leader} is then the Raft leader.
      */

@@ -55,6 +55,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.server.observe.FailureReporter;
 import org.pdtoolkit.server.observe.Logging;
+import org.pdtoolkit.units.RegionHeap;
 import org.pdtoolkit.wire.metapb.Store;
 
 /**
@@ -170,6 +171,14 @@ final class ClusterWiring implements Wiring {
                         "pd_region_reports_waiting",
                         "Region heartbeats waiting in the queue.",
                         cluster::queuedHeartbeats)
+                .gauge(
+                        "pd_region_cache_regions",
+                        "Regions in this member's memory.",
+                        () -> cluster.regions().size())
+                .gauge(
+                        "pd_region_cache_capacity",
+                        "Estimated number of regions that this member's heap holds.",
+                        () -> RegionHeap.capacity(Runtime.getRuntime().maxMemory()))
                 .counter(
                         "pd_region_reports_shed_total",
                         "Region heartbeats dropped under overload. Only heartbeats that"
@@ -252,7 +261,7 @@ final class ClusterWiring implements Wiring {
     }
 
     boolean hasLoadedStoredRegions() {
-        return disk.loaded().isDone();
+        return !cluster.isLoadingRegions();
     }
 
     /** Reads from this member's replica of the store whether the cluster is bootstrapped. */

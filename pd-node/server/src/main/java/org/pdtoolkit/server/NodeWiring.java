@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -77,6 +78,16 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
             }
         }
         return this;
+    }
+
+    /** Returns the number of regions that are loaded so far, unless the load has ended. */
+    OptionalInt loadProgress() {
+        for (Wiring part : all) {
+            if (part instanceof ClusterWiring cluster && !cluster.hasLoadedStoredRegions()) {
+                return OptionalInt.of(cluster.scheduling().regions().size());
+            }
+        }
+        return OptionalInt.empty();
     }
 
     /** Collects one kind of handler, such as gRPC services, from every {@link Wiring}. */

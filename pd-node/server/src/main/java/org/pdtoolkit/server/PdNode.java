@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -247,6 +248,12 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
 
     @Override
     public String state() {
+        OptionalInt loaded = wiring.loadProgress();
+        return role()
+                + (loaded.isPresent() ? "; loading regions: " + loaded.getAsInt() + " so far" : "");
+    }
+
+    private String role() {
         Consensus group = runtime.consensus();
         if (group.storageDamage().isPresent()) {
             return "left the cluster: " + group.storageDamage().get();

@@ -165,7 +165,7 @@ final class RegionWiring implements Wiring {
         GoTimes times = new GoTimes(clock::wallMillis, clock::monotonicMillis);
         return List.of(
                 raftEndpoints(),
-                new HotEndpoints(bootstrap, statistics, times),
+                new HotEndpoints(bootstrap, statistics, times, readPool.executor()),
                 new HotHistoryEndpoints(
                         bootstrap, hotHistory, history.queries(), clock::wallMillis),
                 new RegionEndpoints(
@@ -213,7 +213,10 @@ final class RegionWiring implements Wiring {
         if (!bootstrapped) {
             cluster.isBootstrapped().thenAccept(found -> bootstrapped = found);
         }
-        follower.tick(bootstrapped);
+        // Like PD, sync only after the load: every synced region would count as new and be stored.
+        if (cluster.hasLoadedStoredRegions()) {
+            follower.tick(bootstrapped);
+        }
     }
 
     @Override

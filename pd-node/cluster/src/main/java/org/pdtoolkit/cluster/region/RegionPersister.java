@@ -18,6 +18,7 @@ import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.RegionStore.Write;
 import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.units.RegionHeap;
 
 /**
  * Persists region metadata on the local disk, so that a restarted member can serve region lookups
@@ -32,11 +33,6 @@ public final class RegionPersister {
     private static final int LOAD_BATCH = 100_000;
     private static final int WRITE_BATCH = 4_096;
     private static final int HEAP_CHECK_EVERY = 10_000;
-
-    /**
-     * Heap needed per region: about 550 live bytes, plus 50 % headroom for the garbage collector.
-     */
-    private static final long REGION_BYTES = 850;
 
     private final RegionStore store;
     private final Thread thread = new Thread(this::run, "region-disk");
@@ -225,26 +221,17 @@ public final class RegionPersister {
     }
 
     private void checkHeap(long count) {
-        long heapMib = Runtime.getRuntime().maxMemory() >> 20;
-        // The serial collector's maximum excludes a survivor space, which is part of -Xmx.
-        if (!heapWarned && heapMibFor(count) > heapMib + heapMib / 16) {
+        long heap = Runtime.getRuntime().maxMemory();
+        if (!heapWarned && count > RegionHeap.capacity(heap) * RegionHeap.WARNING_SHARE) {
             heapWarned = true;
             LOG.warn(
-                    "heap is too small: {} regions need {} MiB, but the maximum is {}"
-                            + " MiB; set PD_NODE_JAVA_OPTS='-Xmx{}m -XX:+UseG1GC'",
+                    "heap is too small: there are {} regions, and {} MiB hold about {};"
+                            + " set PD_NODE_HEAP={}",
                     count,
-                    heapMibFor(count),
-                    heapMib,
-                    heapMibFor(2 * count));
+                    heap >> 20,
+                    RegionHeap.capacity(heap),
+                    RegionHeap.advised(count));
         }
-    }
-
-    /**
-     * Estimates the heap in MiB that the node needs for this many regions. Includes the garbage
-     * created by heartbeats and the memory used by the rest of the node.
-     */
-    static long heapMibFor(long regions) {
-        return 256 + (regions * REGION_BYTES >> 20);
     }
 
     /**

@@ -3,10 +3,16 @@ package org.pdtoolkit.cluster.region;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -14,6 +20,7 @@ import org.pdtoolkit.schedule.cluster.RegionStateCounts;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.hot.HotBuckets;
 import org.pdtoolkit.schedule.hot.HotPeer;
+import org.pdtoolkit.schedule.hot.HotPeers;
 import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.hot.StoreLoad;
 import org.pdtoolkit.schedule.hot.Traffic;
@@ -33,6 +40,12 @@ import org.pdtoolkit.wire.RequestErrors;
  * <p>Thread-safe; no method blocks.
  */
 public final class RegionStatistics {
+    /** The regions that one task checks, while heartbeats wait. */
+    private static final int REGIONS_PER_TASK = 1_000;
+
+    /** The stores whose hot peers, up to 1,000 each, one task copies. */
+    private static final int STORES_PER_TASK = 8;
+
     private final PdScheduling cluster;
 
     /** How far the regions of a key range are replicated. The names are PD's. */
@@ -67,13 +80,15 @@ public final class RegionStatistics {
      * @param rates the load of the whole store
      * @param hotRates the total load of the hot peers
      */
-    public record HotStore(long storeId, Loads rates, Loads hotRates, List<PeerLoad> peers) {}
+    public record HotStore(long storeId, Loads rates, Loads hotRates, List<PeerLoad> peers) {
+        /** Returns a copy that lists other peers, with the same totals. */
+        public HotStore with(List<PeerLoad> listed) {
+            return new HotStore(storeId, rates, hotRates, listed);
+        }
+    }
 
-    /**
-     * The hot peers grouped by store: {@code asPeer} includes all hot peers, and {@code asLeader}
-     * only the leaders.
-     */
-    public record HotRegions(List<HotStore> asPeer, List<HotStore> asLeader) {}
+    /** Selects the read or write load of all hot peers, or of the hot leaders only. */
+    public record HotList(Traffic traffic, boolean leadersOnly) {}
 
     /** The current read and write rates of one store. */
     public record StoreRates(long storeId, Loads reads, Loads writes) {}
@@ -99,57 +114,120 @@ public final class RegionStatistics {
         return cluster.query(state -> RegionStateCounts.of(state.cluster()));
     }
 
+    /** Checks the regions of a span, in tasks between which heartbeats are handled. */
     public CompletableFuture<ReplicationState> replicationState(KeySpan span) {
-        return cluster.query(state -> replicationState(state, span));
+        ReplicationScan scan = new ReplicationScan(span);
+        return inSteps(scan::checkSome).thenApply(done -> scan.result);
     }
 
-    private static ReplicationState replicationState(Scheduling state, KeySpan span) {
-        ReplicationState result = ReplicationState.REPLICATED;
-        for (Region region : state.cluster().regions().scan(span, 0)) {
-            if (!Replicas.fullyReplicated(state.cluster(), region)) {
-                if (state.patrol().check().waitsForStores(region.id())) {
-                    return ReplicationState.PENDING;
-                }
-                result = ReplicationState.INPROGRESS;
-            }
+    private static final class ReplicationScan {
+        private KeySpan left;
+        private ReplicationState result = ReplicationState.REPLICATED;
+
+        ReplicationScan(KeySpan span) {
+            left = span;
         }
-        return result;
+
+        /** Returns whether regions are left to check. */
+        boolean checkSome(Scheduling state) {
+            List<Region> some = state.cluster().regions().scan(left, REGIONS_PER_TASK);
+            for (Region region : some) {
+                if (!Replicas.fullyReplicated(state.cluster(), region)) {
+                    if (state.patrol().check().waitsForStores(region.id())) {
+                        result = ReplicationState.PENDING;
+                        return false;
+                    }
+                    result = ReplicationState.INPROGRESS;
+                }
+            }
+            if (some.size() < REGIONS_PER_TASK) {
+                return false;
+            }
+            Bytes reached = some.get(some.size() - 1).endKey();
+            if (reached.isEmpty() || !left.contains(reached)) {
+                return false;
+            }
+            left = new KeySpan(reached, left.end());
+            return true;
+        }
+    }
+
+    /** Repeats a task on the "regions" thread while it returns true. */
+    private CompletableFuture<Void> inSteps(Function<Scheduling, Boolean> step) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        repeat(step, done);
+        return done;
+    }
+
+    private void repeat(Function<Scheduling, Boolean> step, CompletableFuture<Void> done) {
+        CompletableFuture<Boolean> unused =
+                cluster.query(step)
+                        .whenComplete(
+                                (more, failure) -> {
+                                    if (failure != null) {
+                                        done.completeExceptionally(failure);
+                                    } else if (more) {
+                                        repeat(step, done);
+                                    } else {
+                                        done.complete(null);
+                                    }
+                                });
     }
 
     /**
-     * Returns the hot peers of the given stores, or of all stores if the list is empty. Fails if a
-     * store does not exist.
+     * Returns the given store ids, or all if the list is empty, in id order. Fails if a store does
+     * not exist.
      */
-    public CompletableFuture<HotRegions> hotRegions(Traffic traffic, List<Long> storeIds) {
-        return cluster.query(state -> hotRegions(state.cluster(), traffic, storeIds));
+    public CompletableFuture<List<Long>> storeIds(List<Long> wanted) {
+        return cluster.query(
+                state -> {
+                    for (long id : wanted) {
+                        if (state.cluster().stores().get(id) == null) {
+                            throw new ApiException(
+                                    RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
+                        }
+                    }
+                    Set<Long> selected = Set.copyOf(wanted);
+                    return state.cluster().stores().all().stream()
+                            .map(Store::id)
+                            .filter(id -> selected.isEmpty() || selected.contains(id))
+                            .toList();
+                });
     }
 
-    private static HotRegions hotRegions(Cluster cluster, Traffic traffic, List<Long> storeIds) {
-        for (long id : storeIds) {
-            if (cluster.stores().get(id) == null) {
-                throw new ApiException(RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
-            }
-        }
-        return new HotRegions(
-                hotStores(cluster, cluster.hot().peerLoads(traffic), storeIds),
-                hotStores(cluster, cluster.hot().leaderLoads(traffic), storeIds));
+    /**
+     * Passes the hot peers of the stores to {@code action}, in tasks between which heartbeats are
+     * handled. Omits stores that cannot have any.
+     *
+     * @param action runs on the "regions" thread, and should keep only what it needs
+     */
+    public CompletableFuture<Void> forEachHotStore(
+            HotList list, List<Long> storeIds, Consumer<HotStore> action) {
+        Iterator<Long> ids = storeIds.iterator();
+        return inSteps(
+                state -> {
+                    List<Store> some = new ArrayList<>();
+                    while (ids.hasNext() && some.size() < STORES_PER_TASK) {
+                        Optional.ofNullable(state.cluster().stores().get(ids.next()))
+                                .ifPresent(some::add);
+                    }
+                    HotPeers hot = state.cluster().hot();
+                    List<StoreLoad> loads =
+                            list.leadersOnly()
+                                    ? hot.leaderLoads(list.traffic(), some)
+                                    : hot.peerLoads(list.traffic(), some);
+                    loads.forEach(load -> action.accept(hotStore(state.cluster(), load)));
+                    return ids.hasNext();
+                });
     }
 
-    private static List<HotStore> hotStores(
-            Cluster cluster, List<StoreLoad> loads, List<Long> storeIds) {
-        List<HotStore> stores = new ArrayList<>();
-        for (StoreLoad load : loads) {
-            long id = load.store().id();
-            if (storeIds.isEmpty() || storeIds.contains(id)) {
-                List<PeerLoad> peers =
-                        load.peers().stream()
-                                .sorted(Comparator.comparingLong(HotPeer::regionId))
-                                .map(peer -> peerLoad(cluster, peer))
-                                .toList();
-                stores.add(new HotStore(id, load.rates(), load.hotRates(), peers));
-            }
-        }
-        return stores;
+    private static HotStore hotStore(Cluster cluster, StoreLoad load) {
+        List<PeerLoad> peers =
+                load.peers().stream()
+                        .sorted(Comparator.comparingLong(HotPeer::regionId))
+                        .map(peer -> peerLoad(cluster, peer))
+                        .toList();
+        return new HotStore(load.store().id(), load.rates(), load.hotRates(), peers);
     }
 
     private static PeerLoad peerLoad(Cluster cluster, HotPeer hot) {

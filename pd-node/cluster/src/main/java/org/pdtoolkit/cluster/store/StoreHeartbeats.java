@@ -2,6 +2,7 @@ package org.pdtoolkit.cluster.store;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,6 +50,8 @@ public final class StoreHeartbeats {
     /** Interval at which the time of a store's last heartbeat is persisted. */
     private static final long PERSIST_NANOS = 300_000_000_000L;
 
+    private static final int PERSISTED_AT_ONCE = 100;
+
     /** Name prefix of the TiKV threads that serve reads. */
     private static final String READ_THREADS = "unified-read";
 
@@ -68,6 +71,12 @@ public final class StoreHeartbeats {
      * stores. Accessed only by the "regions" thread.
      */
     private final Set<Long> slowStores = new TreeSet<>(Long::compareUnsigned);
+
+    /** The heartbeat times to persist, by store id. Guarded by itself, like {@link #persisting}. */
+    private final Map<Long, Long> due = new LinkedHashMap<>();
+
+    /** Whether a write is queued. There is only one, so that other changes wait for at most one. */
+    private boolean persisting;
 
     /** Receives the time that each heartbeat took to handle. */
     public interface Listener {
@@ -227,24 +236,56 @@ public final class StoreHeartbeats {
         if (stored == null || now - stored.getLastHeartbeat() <= PERSIST_NANOS) {
             return;
         }
-        var unused =
-                cluster.change(state -> persisted(id, now))
-                        .exceptionally(
-                                failure -> {
-                                    LOG.debug(
-                                            "failed to persist the time of a store heartbeat: {}",
-                                            failure);
-                                    return null;
-                                });
+        synchronized (due) {
+            due.put(id, now);
+            if (persisting) {
+                return;
+            }
+            persisting = true;
+        }
+        persistDue();
     }
 
-    private Change<Void> persisted(long id, long now) {
-        org.pdtoolkit.wire.metapb.Store stored = stores.stored(id);
-        if (stored == null || now - stored.getLastHeartbeat() <= PERSIST_NANOS) {
-            return Change.none(null);
+    private void persistDue() {
+        CompletableFuture<Void> unused =
+                cluster.change(state -> persisted())
+                        .whenComplete((none, failure) -> onPersisted(failure));
+    }
+
+    private void onPersisted(Throwable failure) {
+        synchronized (due) {
+            if (failure != null) {
+                LOG.debug("failed to persist the times of store heartbeats", failure);
+                // Each store's next heartbeat asks again.
+                due.clear();
+            }
+            persisting = !due.isEmpty();
+            if (!persisting) {
+                return;
+            }
         }
-        Bytes record = Bytes.wrap(stored.toBuilder().setLastHeartbeat(now).build().toByteArray());
-        return new Change.Writes().put(KeyPath.storePath(id), record).returning(null);
+        persistDue();
+    }
+
+    private Change<Void> persisted() {
+        Map<Long, Long> taken = new LinkedHashMap<>();
+        synchronized (due) {
+            due.keySet().stream()
+                    .limit(PERSISTED_AT_ONCE)
+                    .toList()
+                    .forEach(id -> taken.put(id, due.remove(id)));
+        }
+        Change.Writes writes = new Change.Writes();
+        taken.forEach(
+                (id, now) -> {
+                    org.pdtoolkit.wire.metapb.Store stored = stores.stored(id);
+                    if (stored != null && now - stored.getLastHeartbeat() > PERSIST_NANOS) {
+                        byte[] record =
+                                stored.toBuilder().setLastHeartbeat(now).build().toByteArray();
+                        writes.put(KeyPath.storePath(id), Bytes.wrap(record));
+                    }
+                });
+        return writes.returning(null);
     }
 
     /** Converts the statistics of a store heartbeat. */

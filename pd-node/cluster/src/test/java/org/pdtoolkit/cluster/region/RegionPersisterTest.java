@@ -138,16 +138,6 @@ class RegionPersisterTest {
         assertEquals(List.of(1L), List.copyOf(shelf.regions.keySet()));
     }
 
-    /**
-     * The default heap in scripts/lib.sh is 1,536 MiB. The JVM reports that size minus one survivor
-     * space, so the estimate for a million regions must stay below 1,400 MiB.
-     */
-    @Test
-    void aMillionRegionsFitIntoTheDefaultHeapAndTwoMillionDoNot() {
-        assertTrue(RegionPersister.heapMibFor(1_000_000) < 1_400);
-        assertTrue(RegionPersister.heapMibFor(2_000_000) > 1_536);
-    }
-
     @Test
     void aBrokenDiskDoesNotBlockCallers() throws Exception {
         MemoryRegionStore broken =

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,6 +39,9 @@ public final class ScriptedScheduling implements PdScheduling {
 
     /** Total size of the values that were written. */
     public long writtenBytes;
+
+    /** Runs the changes; a test may queue them instead. */
+    public Executor changes = Runnable::run;
 
     /** Receives the result of each region heartbeat. */
     public Consumer<RegionChange> listener = change -> {};
@@ -74,7 +78,21 @@ public final class ScriptedScheduling implements PdScheduling {
 
     @Override
     public synchronized <T> CompletableFuture<T> change(Function<Scheduling, Change<T>> decision) {
-        return query(state -> write(decision.apply(state)));
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        changes.execute(
+                () -> {
+                    CompletableFuture<T> unused =
+                            query(state -> write(decision.apply(state)))
+                                    .whenComplete(
+                                            (result, error) -> {
+                                                if (error == null) {
+                                                    answer.complete(result);
+                                                } else {
+                                                    answer.completeExceptionally(error);
+                                                }
+                                            });
+                });
+        return answer;
     }
 
     @Override

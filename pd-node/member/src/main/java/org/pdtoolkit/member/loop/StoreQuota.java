@@ -29,7 +29,7 @@ public final class StoreQuota {
     private static final Logger LOG = LogManager.getLogger(StoreQuota.class);
     private static final String LARGER_HEAP =
             "delete keys and compact the history, or restart with a larger heap:"
-                    + " PD_NODE_JAVA_OPTS='-Xmx...'";
+                    + " PD_NODE_HEAP=...";
 
     /** A warning is logged at startup if a small heap lowers the default quota below this size. */
     private static final long SMALL_STORE_BYTES = 16L << 20;
@@ -99,10 +99,10 @@ public final class StoreQuota {
         }
     }
 
-    /** Returns the JVM options that provide enough heap for a store of the given size. */
+    /** Returns the setting that provides enough heap for a store of the given size. */
     private String heapFor(StoreBounds bounds, long diskBytes) {
         long mib = (bounds.wholeHeapBytes(memory.heapBytes(diskBytes)) >> 20) + 1;
-        return "PD_NODE_JAVA_OPTS='-Xmx" + mib + "m -XX:+UseG1GC'";
+        return "PD_NODE_HEAP=" + mib + "MiB";
     }
 
     /**

@@ -59,15 +59,39 @@ public final class GoJson {
     private static byte[] indented(DefaultIndenter indent, Content content) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(512);
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
-            json.setPrettyPrinter(
-                    new DefaultPrettyPrinter(SEPARATORS)
-                            .withArrayIndenter(indent)
-                            .withObjectIndenter(indent));
+            json.setPrettyPrinter(printer(indent));
             content.write(json);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return out.toByteArray();
+    }
+
+    private static DefaultPrettyPrinter printer(DefaultIndenter indent) {
+        return new DefaultPrettyPrinter(SEPARATORS)
+                .withArrayIndenter(indent)
+                .withObjectIndenter(indent);
+    }
+
+    /** Encodes one document with a two-space indent, a part at a time. Not thread-safe. */
+    public static final class Parts {
+        private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+        private JsonGenerator json;
+
+        /** Returns the bytes of a part, which may open and close any levels. */
+        public byte[] next(Content part) {
+            try {
+                if (json == null) {
+                    json = FACTORY.createGenerator(out).setPrettyPrinter(printer(TWO_BLANKS));
+                }
+                out.reset();
+                part.write(json);
+                json.flush();
+                return out.toByteArray();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 
     /** Encodes a JSON string without a trailing newline. */

@@ -125,7 +125,8 @@ public final class PdCallTable {
     private <Q, A> PdCallTable addWithAccess(
             MethodDescriptor<Q, A> method, Access access, ServerCallHandler<Q, A> call) {
         return switch (access) {
-            case ANY_MEMBER, LEADER, BOOTSTRAPPED -> add(method, forwarded(method, call));
+            case ANY_MEMBER, LEADER, LEADER_WITHOUT_REGIONS, BOOTSTRAPPED ->
+                    add(method, forwarded(method, call));
             case BOOTSTRAPPED_FIRST -> {
                 ServerCallHandler<Q, A> forwarded = forwarded(method, call);
                 yield add(

@@ -129,6 +129,11 @@ public final class PdChecks {
                 }
             }
             case LEADER -> requireLeader(request);
+            case LEADER_WITHOUT_REGIONS ->
+                    raise(
+                            refusal(
+                                    leadership.loadingLeader().isPresent() || leadership.serving(),
+                                    request.getClusterId()));
             case BOOTSTRAPPED -> {
                 requireLeader(request);
                 requireBootstrapped();

@@ -96,7 +96,8 @@ class AdminEndpointsTest {
                 .addTo(router);
         new SchedulerEndpoints(placement, schedulers, times).addTo(router);
         new SchedulerConfigEndpoints(schedulers).addTo(router);
-        new HotEndpoints(placement, new RegionStatistics(cluster), times).addTo(router);
+        new HotEndpoints(placement, new RegionStatistics(cluster), times, Runnable::run)
+                .addTo(router);
         new ExplainEndpoints(placement, new Explanations(cluster)).addTo(router);
     }
 

@@ -41,6 +41,9 @@ public final class ClusterBootstrap implements LeaderService {
 
     private LeaderTerm term;
 
+    /** Whether this term has found the cluster bootstrapped, and has started {@link #body}. */
+    private boolean starting;
+
     /**
      * Completes when the pending bootstrap request can be answered, which is once the cluster has
      * started. Already complete if none is pending.
@@ -97,8 +100,14 @@ public final class ClusterBootstrap implements LeaderService {
     }
 
     @Override
+    public boolean isLoadingRegions() {
+        return starting && body.isLoadingRegions();
+    }
+
+    @Override
     public void endTerm() {
         term = null;
+        starting = false;
         running = false;
         bootstrapTimeNanos = 0;
         body.endTerm();
@@ -133,6 +142,7 @@ public final class ClusterBootstrap implements LeaderService {
     }
 
     private void run(LeaderTerm mine, long sinceNanos, Consumer<String> done) {
+        starting = true;
         body.startTerm(
                 mine,
                 failure -> {

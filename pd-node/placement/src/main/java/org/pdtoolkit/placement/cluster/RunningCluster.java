@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -70,6 +71,9 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     private final List<RecordReader> readers;
     private final ClusterListener listener;
     private final HeartbeatQueue reports;
+
+    /** Completes when the latest batch of stored regions, and so every earlier one, is added. */
+    private volatile CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
 
     /** The region cache. Only {@link #adopt} replaces it. */
     private RegionIndex regions = new RegionIndex();
@@ -147,6 +151,12 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
                 });
     }
 
+    /** Returns whether regions from this member's disk are still to be added. Thread-safe. */
+    @Override
+    public boolean isLoadingRegions() {
+        return !restored.isDone() || !lastBatch.isDone();
+    }
+
     /** Stops scheduling. Thread-safe. */
     @Override
     public void endTerm() {
@@ -158,23 +168,36 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     }
 
     /**
-     * Adds regions loaded from region storage, unless newer ones are already cached.
+     * Adds regions loaded from region storage. They have no leader, so a cached region stays unless
+     * its epoch is older.
      *
-     * <p>Thread-safe.
+     * <p>Call from one thread, which may be any.
      */
     public void restore(List<Region> known) {
         known.forEach(ids::observe);
+        CompletableFuture<Void> added = new CompletableFuture<>();
+        lastBatch = added;
         owner.execute(
                 () -> {
-                    for (Region region : known) {
-                        if (regions.newerThan(region) == null) {
-                            regions.put(region).forEach(listener::onRegionRemoved);
-                        } else if (regions.get(region.id()) == null) {
-                            listener.onRegionRemoved(region);
-                        }
+                    try {
+                        known.forEach(this::addStored);
+                        published = regions.snapshot();
+                    } finally {
+                        added.complete(null);
                     }
-                    published = regions.snapshot();
                 });
+    }
+
+    private void addStored(Region stored) {
+        Region cached = regions.get(stored.id());
+        if (cached != null && !cached.epoch().behind(stored.epoch())) {
+            return;
+        }
+        if (regions.newerThan(stored) == null) {
+            regions.put(stored).forEach(listener::onRegionRemoved);
+        } else if (cached == null) {
+            listener.onRegionRemoved(stored);
+        }
     }
 
     /**
@@ -198,10 +221,13 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
      * <p>Thread-safe.
      *
      * @param then callback that runs on the "regions" thread if the regions were applied
+     * @return a stage that completes when the regions have left the queue of the "regions" thread
      */
-    public void applySyncedRegions(List<Region> leaders, Runnable then) {
+    public CompletionStage<Void> applySyncedRegions(List<Region> leaders, Runnable then) {
+        CompletableFuture<Void> handled = new CompletableFuture<>();
         owner.execute(
                 () -> {
+                    handled.complete(null);
                     if (activeTerm != null) {
                         return;
                     }
@@ -216,6 +242,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
                     published = regions.snapshot();
                     then.run();
                 });
+        return handled;
     }
 
     private void begin(LeaderTerm term, Consumer<String> done) {

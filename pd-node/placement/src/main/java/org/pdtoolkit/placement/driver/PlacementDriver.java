@@ -100,6 +100,9 @@ public final class PlacementDriver
      */
     private volatile ServingTerm servingTerm;
 
+    /** Like {@link #servingTerm}, but also set while the leader loads its regions. */
+    private volatile ServingTerm timestampTerm;
+
     /**
      * @param peers client for the Local TSO calls to other members
      */
@@ -228,7 +231,8 @@ public final class PlacementDriver
 
     private void publish(ServingTerm opened) {
         changingUntilNanos = time.monotonicNanos() + LEADER_CHANGE_NANOS;
-        servingTerm = opened;
+        servingTerm = opened != null && opened.hasRegions() ? opened : null;
+        timestampTerm = opened;
     }
 
     /** Returns the count of the HTTP writes that a planned change of leader waits for. */
@@ -274,6 +278,14 @@ public final class PlacementDriver
     }
 
     @Override
+    public Optional<Member> loadingLeader() {
+        ServingTerm current = timestampTerm;
+        return current != null && !current.hasRegions() && current.serving()
+                ? member(consensus.memberId())
+                : Optional.empty();
+    }
+
+    @Override
     public boolean promoted() {
         return servingTerm != null && !isBypassed();
     }
@@ -286,7 +298,7 @@ public final class PlacementDriver
 
     /** Returns whether this member serves timestamps now. Thread-safe. */
     public OutageDetector.State timestampState() {
-        ServingTerm current = servingTerm;
+        ServingTerm current = timestampTerm;
         if (current == null) {
             return OutageDetector.State.NOT_LEADER;
         }
@@ -309,12 +321,13 @@ public final class PlacementDriver
 
     @Override
     public long allocateTimestamps(long count) {
-        ServingTerm current = servingTerm;
+        ServingTerm current = timestampTerm;
         if (current == null) {
             throw new PlacementException(PlacementError.NOT_LEADER, "not leader");
         }
         long timestamp = current.allocate(count);
-        if (servingTerm != current) {
+        ServingTerm after = timestampTerm;
+        if (after == null || after.term() != current.term()) {
             throw new PlacementException(
                     PlacementError.NOT_LEADER_ANYMORE,
                     "this member stepped down as leader during the request");
@@ -392,7 +405,11 @@ public final class PlacementDriver
 
     @Override
     public CompletableFuture<Long> allocateIds(int count) {
-        return whileServing(current -> current.ids.allocate(count));
+        return onOwner(
+                current ->
+                        serving() || loadingLeader().isPresent()
+                                ? current.ids.allocate(count)
+                                : failed(PlacementError.NOT_LEADER, "not leader"));
     }
 
     @Override

@@ -138,7 +138,14 @@ final class Services {
             public void open(LeaderTerm term) {
                 promoted = term;
                 publish.accept(
-                        new ServingTerm(term, timestamps.oracle(), allocators.global, fence));
+                        new ServingTerm(term, timestamps.oracle(), allocators.global, fence, true));
+            }
+
+            @Override
+            public void openWithoutRegions(LeaderTerm term) {
+                publish.accept(
+                        new ServingTerm(
+                                term, timestamps.oracle(), allocators.global, fence, false));
             }
 
             @Override

@@ -12,9 +12,15 @@ import org.pdtoolkit.placement.tso.local.GlobalAllocator;
  * initialized, and withdrawn as the first step of stepping down.
  *
  * <p>Thread-safe.
+ *
+ * @param hasRegions false while the leader loads its regions, and serves only timestamps and ids
  */
 record ServingTerm(
-        LeaderTerm term, TimestampOracle oracle, GlobalAllocator global, LeaderFence fence) {
+        LeaderTerm term,
+        TimestampOracle oracle,
+        GlobalAllocator global,
+        LeaderFence fence,
+        boolean hasRegions) {
 
     boolean serving() {
         return fence.holds(term);

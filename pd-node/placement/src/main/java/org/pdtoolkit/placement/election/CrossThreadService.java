@@ -28,4 +28,9 @@ public record CrossThreadService(LeaderService delegate, OwnerExecutor owner)
     public void endTerm() {
         delegate.endTerm();
     }
+
+    @Override
+    public boolean isLoadingRegions() {
+        return delegate.isLoadingRegions();
+    }
 }

@@ -82,6 +82,7 @@ public final class LeaderElection {
     private final Bytes handOverKey;
     private final KeyWatch watch;
     private final Successors successors;
+    private final LoadingLeader loading;
     private final Deque<LeaderService> entered = new ArrayDeque<>();
 
     private State state = State.STOPPED;
@@ -148,6 +149,7 @@ public final class LeaderElection {
         this.successors = new Successors(consensus);
         this.duties = List.copyOf(duties);
         this.promotion = promotion;
+        this.loading = new LoadingLeader(successors, promotion);
         this.campaign =
                 new LeaderCampaign(
                         kv, consensus, leadership, leaderKey, this.duties, config, events);
@@ -169,6 +171,7 @@ public final class LeaderElection {
 
     public void start() {
         if (state == State.STOPPED) {
+            loading.onStart(time.monotonicNanos());
             findLeader();
         }
     }
@@ -514,7 +517,17 @@ public final class LeaderElection {
             transferToAny(DISK_STALLED);
         } else {
             keeper.tick(now);
+            if (state == State.ENTERING
+                    && unready == 1
+                    && duties.stream().anyMatch(LeaderService::isLoadingRegions)) {
+                loading.tick(term, campaignStartNanos, now).ifPresent(this::handOverWhileLoading);
+            }
         }
+    }
+
+    private void handOverWhileLoading(Member ready) {
+        // Ignore the future: a failed transfer is already reported as an event.
+        CompletableFuture<Void> unused = transferTo(ready.id(), LoadingLeader.REASON);
     }
 
     /** Steps down and resumes the election loop, unless leadership {@code of} already ended. */

@@ -54,6 +54,11 @@ public interface LeaderService {
         return null;
     }
 
+    /** Returns whether the start has to wait for the regions on this member's disk. */
+    default boolean isLoadingRegions() {
+        return false;
+    }
+
     /**
      * Starts the service for {@code term}, then calls {@code done} once on the "cluster" thread,
      * with {@code null} on success or with the error message. {@link #endTerm} may be called

@@ -7,5 +7,10 @@ package org.pdtoolkit.placement.election;
 public interface ServingGate {
     void open(LeaderTerm term);
 
+    /**
+     * Serves only timestamps and ids until {@link #open}, because the regions are still loading.
+     */
+    void openWithoutRegions(LeaderTerm term);
+
     void close();
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.group.Member;
@@ -51,6 +52,9 @@ public final class SimNode {
 
     /** Whether this member reports that it lacks the leader's regions. */
     public boolean lacksRegions;
+
+    /** Completes when a process that starts now has loaded the regions from its disk. */
+    public CompletableFuture<Void> regionsLoaded = CompletableFuture.completedFuture(null);
 
     public boolean loseRenewals;
 

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.placement.ClusterListener;
@@ -44,6 +43,9 @@ public final class SimRegions implements RecordReader, ClusterListener {
     /** All processed heartbeats. */
     public final List<RegionChange> onHeartbeat = new ArrayList<>();
 
+    /** All regions that were synced from a leader. */
+    public final List<RegionChange> onSynced = new ArrayList<>();
+
     /** All commands sent to stores. */
     public final List<Command> commands = new ArrayList<>();
 
@@ -64,7 +66,7 @@ public final class SimRegions implements RecordReader, ClusterListener {
                         time,
                         driver,
                         driver,
-                        CompletableFuture.completedFuture(null),
+                        node.regionsLoaded,
                         world.random,
                         List.of(this),
                         this);
@@ -145,7 +147,7 @@ public final class SimRegions implements RecordReader, ClusterListener {
 
     @Override
     public void onRegionSynced(RegionChange change) {
-        throw new AssertionError("nobody is followed here: " + change);
+        onSynced.add(change);
     }
 
     @Override

@@ -202,8 +202,13 @@ public final class HotPeers {
      * TiFlash compute nodes.
      */
     public List<StoreLoad> peerLoads(Traffic traffic) {
+        return peerLoads(traffic, stores.all());
+    }
+
+    /** Like {@link #peerLoads(Traffic)}, for some of the stores. */
+    public List<StoreLoad> peerLoads(Traffic traffic, Iterable<Store> selected) {
         List<StoreLoad> loads = new ArrayList<>();
-        for (Store store : stores.all()) {
+        for (Store store : selected) {
             if (store.removed() || store.info().tiflashCompute()) {
                 continue;
             }
@@ -226,8 +231,13 @@ public final class HotPeers {
      * and stores whose leader transfers are paused.
      */
     public List<StoreLoad> leaderLoads(Traffic traffic) {
+        return leaderLoads(traffic, stores.all());
+    }
+
+    /** Like {@link #leaderLoads(Traffic)}, for some of the stores. */
+    public List<StoreLoad> leaderLoads(Traffic traffic, Iterable<Store> selected) {
         List<StoreLoad> loads = new ArrayList<>();
-        for (Store store : stores.all()) {
+        for (Store store : selected) {
             boolean closed = store.leaderInPaused() || store.leaderOutPaused();
             if (store.removed() || store.info().tiflash() || closed) {
                 continue;

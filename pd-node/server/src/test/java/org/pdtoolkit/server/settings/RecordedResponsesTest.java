@@ -132,7 +132,11 @@ class RecordedResponsesTest {
                             new SchedulerEndpoints(placement, schedulers, times),
                             new OperatorEndpoints(
                                     placement, new OperatorControl(cluster, times::text), times),
-                            new HotEndpoints(placement, new RegionStatistics(cluster), times))) {
+                            new HotEndpoints(
+                                    placement,
+                                    new RegionStatistics(cluster),
+                                    times,
+                                    Runnable::run))) {
                 pages.addTo(router);
             }
         }

@@ -56,7 +56,7 @@ class FirstClusterGuideTest {
             Guide sizing = host.guide("sizing.md");
             sizing.run("Set the heap");
             host.run(
-                    "grep -z -e '-Xmx1g' /proc/$(cat"
+                    "grep -z -x PD_NODE_HEAP=1GiB /proc/$(cat"
                             + " $GUIDE_HOST/run/pd-node@pd1.service.pid)/environ");
             sizing.assertAllRan();
         }

@@ -45,6 +45,57 @@ class LauncherTest {
         assertTrue(leastMib <= mib && mib <= mostMib, mib + " MiB");
     }
 
+    @ParameterizedTest
+    @CsvSource({"1GiB, 1024", "300m, 300", "128MiB, 128"})
+    void oneVariableSetsTheHeapAndKeepsTheOtherDefaults(String size, long mib)
+            throws IOException, InterruptedException {
+        String output =
+                launch(
+                        0,
+                        "PD_NODE_HEAP="
+                                + size
+                                + " JAVA_TOOL_OPTIONS=-XX:+PrintCommandLineFlags $0 -V");
+        assertTrue(output.contains("-XX:MaxHeapSize=" + (mib << 20) + " "), output);
+        assertTrue(output.contains("-XX:G1PeriodicGCInterval=60000"), output);
+    }
+
+    @Test
+    void theJavaOptionsOverrideTheHeapAndAnInvalidHeapIsNamed()
+            throws IOException, InterruptedException {
+        String output =
+                launch(
+                        0,
+                        "PD_NODE_HEAP=1g PD_NODE_JAVA_OPTS='-Xmx200m"
+                                + " -XX:+PrintCommandLineFlags' $0 -V");
+        assertTrue(output.contains("-XX:MaxHeapSize=209715200 "), output);
+        assertTrue(launch(2, "PD_NODE_HEAP=4 $0 -V").contains("invalid PD_NODE_HEAP '4'"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "max, max, max, ''",
+        "4096, max, max, 4096",
+        "max, 2048, 4096, 2048",
+        "max, max, 1048576, ''"
+    })
+    void theLowestLimitOfACgroupAndItsParentsCountsIfTheMachineHasMore(
+            String root, String parent, String own, String limit)
+            throws IOException, InterruptedException {
+        Path group = Files.createDirectories(etc.resolve("sys/fs/cgroup/system.slice/pd.service"));
+        Files.writeString(group.resolve("memory.max"), own + "\n");
+        Files.writeString(group.resolveSibling("memory.max"), parent + "\n");
+        Files.writeString(etc.resolve("sys/fs/cgroup/memory.max"), root + "\n");
+        Files.createDirectories(etc.resolve("proc/self"));
+        Files.writeString(etc.resolve("proc/self/cgroup"), "0::/system.slice/pd.service\n");
+        Files.writeString(etc.resolve("proc/meminfo"), "MemTotal:   8 kB\n");
+
+        assertEquals(
+                limit,
+                launch(
+                        0,
+                        "set -eu; . ${0%/*}/lib.sh; find_memory_limit .; printf %s $memory_limit"));
+    }
+
     /** Runs a Bash command in which $0 is the launcher, and returns its output. */
     private String launch(int exitCode, String command) throws IOException, InterruptedException {
         String launcher = Path.of("../../scripts/pd-node").toAbsolutePath().toString();

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
  */
 public final class ParallelReads implements Closeable {
     private final Map<String, Read<String>> reads = new HashMap<>();
+    private final List<Read<?>> all = new ArrayList<>();
 
     /**
      * Starts all requests.
@@ -30,6 +31,18 @@ public final class ParallelReads implements Closeable {
                     PdClient own = client.copyForThread();
                     reads.put(path, new Read<>(() -> own.get(what, path).body()));
                 });
+        all.addAll(reads.values());
+    }
+
+    /** Starts another read, such as one that streams. The result's {@code get} waits for it. */
+    public <R> Supplier<R> add(PdClient client, Function<PdClient, R> task) {
+        PdClient own = client.copyForThread();
+        Read<R> read = new Read<>(() -> task.apply(own));
+        all.add(read);
+        return () -> {
+            Cancellation.current().watch(this);
+            return read.join();
+        };
     }
 
     /**
@@ -37,12 +50,12 @@ public final class ParallelReads implements Closeable {
      * must create its own client. The first exception, in the order of the items, is rethrown.
      */
     public static <T, R> List<R> map(List<T> items, Function<T, R> function) {
-        List<Read<R>> all = new ArrayList<>();
-        items.forEach(item -> all.add(new Read<>(() -> function.apply(item))));
-        Runnable cancel = () -> all.forEach(read -> read.cancellation.cancel());
+        List<Read<R>> begun = new ArrayList<>();
+        items.forEach(item -> begun.add(new Read<>(() -> function.apply(item))));
+        Runnable cancel = () -> begun.forEach(read -> read.cancellation.cancel());
         Cancellation.current().watch(cancel::run);
         try {
-            return all.stream().map(Read::join).toList();
+            return begun.stream().map(Read::join).toList();
         } finally {
             cancel.run();
         }
@@ -61,7 +74,7 @@ public final class ParallelReads implements Closeable {
     /** Cancels the requests that are still pending. */
     @Override
     public void close() {
-        reads.values().forEach(read -> read.cancellation.cancel());
+        all.forEach(read -> read.cancellation.cancel());
     }
 
     /** A task on its own thread, which the constructor starts. */
@@ -70,6 +83,7 @@ public final class ParallelReads implements Closeable {
         private final Thread thread;
         private R result;
         private RuntimeException failure;
+        private Error error;
 
         Read(Supplier<R> task) {
             thread = new Thread(() -> run(task), "pdctl-read");
@@ -83,6 +97,8 @@ public final class ParallelReads implements Closeable {
                 result = task.get();
             } catch (RuntimeException e) {
                 failure = e;
+            } catch (OutOfMemoryError | StackOverflowError e) {
+                error = e;
             }
         }
 
@@ -95,6 +111,9 @@ public final class ParallelReads implements Closeable {
             }
             if (failure != null) {
                 throw failure;
+            }
+            if (error != null) {
+                throw error;
             }
             return result;
         }

@@ -3,10 +3,9 @@ package org.pdtoolkit.ctl.model;
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
@@ -19,7 +18,7 @@ import org.pdtoolkit.ctl.client.Reason;
  *
  * @param unhealthy the names of unhealthy members
  * @param regions the number of regions
- * @param hot the hot regions, hottest first
+ * @param hot the hottest regions, hottest first
  * @param operators PD's descriptions of the running operators
  */
 public record ClusterState(
@@ -46,11 +45,13 @@ public record ClusterState(
     /** A hot read or write region. */
     public record Hot(String region, String store, String kind, double rate) {}
 
+    /** The hot leaders that are read of each kind; more than a screen shows. */
+    private static final int HOT_MAX = 500;
+
     private static final String HEALTH = MemberHealth.PATH;
     private static final String STORES = API + "stores";
     private static final String STORE_LOADS = API + "hotspot/stores";
-    private static final String HOT_WRITES = API + "hotspot/regions/write";
-    private static final String HOT_READS = API + "hotspot/regions/read";
+
     private static final String OPERATORS = API + "operators";
     private static final String REGION_COUNT = API + "regions/count";
 
@@ -64,8 +65,6 @@ public record ClusterState(
                     HEALTH, "get the member health",
                     STORES, "get the stores",
                     STORE_LOADS, "get the store load",
-                    HOT_WRITES, "get the hot regions",
-                    HOT_READS, "get the hot regions",
                     OPERATORS, "get the operators",
                     REGION_COUNT, "count the regions");
 
@@ -74,6 +73,10 @@ public record ClusterState(
      */
     public static ClusterState read(PdClient client) {
         try (ParallelReads reads = new ParallelReads(client, PARTS)) {
+            Supplier<List<Hot>> hotWrites =
+                    reads.add(client, own -> HotLeaders.hottest(own, "write", HOT_MAX));
+            Supplier<List<Hot>> hotReads =
+                    reads.add(client, own -> HotLeaders.hottest(own, "read", HOT_MAX));
             Members members = Members.read(client);
             List<String> ill =
                     MemberHealth.list(reads.tree(HEALTH)).stream()
@@ -84,7 +87,7 @@ public record ClusterState(
             if (stores.isEmpty()) {
                 return new ClusterState(members, ill, stores, 0, List.of(), List.of());
             }
-            List<Hot> hot = hot(reads::tree);
+            List<Hot> hot = HotLeaders.merge(hotWrites.get(), hotReads.get());
             List<String> operators =
                     Json.items(reads.tree(OPERATORS)).stream().map(String::valueOf).toList();
             long count = JsonNumbers.unsigned(reads.tree(REGION_COUNT), "count");
@@ -135,33 +138,5 @@ public record ClusterState(
                             0));
         }
         return stores;
-    }
-
-    /** Reads the hot regions, hottest first. */
-    public static List<Hot> readHot(PdClient client) {
-        return hot(path -> client.json("get the hotspots", path));
-    }
-
-    private static List<Hot> hot(Function<String, Object> responses) {
-        List<Hot> hot = new ArrayList<>();
-        addHot(hot, "write", responses.apply(HOT_WRITES));
-        addHot(hot, "read", responses.apply(HOT_READS));
-        hot.sort(Comparator.comparingDouble(Hot::rate).reversed());
-        return hot;
-    }
-
-    private static void addHot(List<Hot> hot, String kind, Object tree) {
-        if (Json.field(tree, "as_leader") instanceof Map<?, ?> stores) {
-            for (Object load : stores.values()) {
-                for (Object peer : Json.list(load, "statistics")) {
-                    hot.add(
-                            new Hot(
-                                    Json.text(peer, "region_id"),
-                                    Json.text(peer, "store_id"),
-                                    kind,
-                                    JsonNumbers.decimal(peer, "flow_bytes", 0)));
-                }
-            }
-        }
     }
 }

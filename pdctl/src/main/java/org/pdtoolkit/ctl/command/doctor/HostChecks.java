@@ -12,11 +12,13 @@ import org.pdtoolkit.ctl.client.CertificateFiles;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.Metrics;
 import org.pdtoolkit.ctl.text.Sizes;
+import org.pdtoolkit.units.RegionHeap;
 
-/** Checks the certificates, disk latency and swap of the reachable members. */
+/** Checks the certificates, disk latency, heap and swap of the reachable members. */
 final class HostChecks {
     private static final String CERTIFICATES = "certificates";
     private static final String DISK = "disk";
+    private static final String HEAP = "heap";
     private static final String FSYNC = "etcd_disk_wal_fsync_duration_seconds";
     static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
     static final double SLOW_SECONDS = 0.1;
@@ -41,6 +43,7 @@ final class HostChecks {
         report.attempt("metrics", this::metrics);
         report.attempt(DISK, this::fsync);
         report.attempt("swap", this::swap);
+        report.attempt(HEAP, this::heap);
     }
 
     private void plaintext() {
@@ -171,6 +174,37 @@ final class HostChecks {
                         + " ms",
                 "give " + whose + " a dedicated SSD; slow syncs delay writes and elections",
                 List.of());
+    }
+
+    private void heap() {
+        // A member that is still loading will have as many regions as the others.
+        long regions =
+                (long)
+                        cluster.metrics().values().stream()
+                                .mapToDouble(metrics -> metrics.sum("pd_region_cache_regions", ""))
+                                .max()
+                                .orElse(0);
+        List<String> small = new ArrayList<>();
+        cluster.metrics()
+                .forEach(
+                        (member, metrics) -> {
+                            long capacity = (long) metrics.sum("pd_region_cache_capacity", "");
+                            if (capacity > 0 && regions > capacity * RegionHeap.WARNING_SHARE) {
+                                small.add(capacity + " on " + member.name());
+                            }
+                        });
+        if (!small.isEmpty()) {
+            report.warning(
+                    HEAP,
+                    "there are "
+                            + regions
+                            + " regions, and the heap holds about "
+                            + String.join(", ", small),
+                    "set PD_NODE_HEAP="
+                            + RegionHeap.advised(regions)
+                            + ", and restart the members one at a time; they all have all"
+                            + " regions, so they would run out of memory together");
+        }
     }
 
     private void swap() {

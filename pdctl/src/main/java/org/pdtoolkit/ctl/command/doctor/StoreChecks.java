@@ -26,6 +26,9 @@ final class StoreChecks {
     private static final String SCALE_IN = "scale-in";
     private static final double DEFAULT_LOW_SPACE_RATIO = 0.8;
 
+    /** More silent stores than this get one step together, instead of a command each. */
+    private static final int DELETIONS_MAX = 5;
+
     private final ClusterView cluster;
     private final StoreLiveness stores;
     private final Commands commands;
@@ -159,6 +162,13 @@ final class StoreChecks {
                         start
                                 + ". To replace a lost store, add a new one first: max-replicas is "
                                 + cluster.maxReplicas());
+            } else if (silent.size() > DELETIONS_MAX) {
+                report.failed(
+                        STORES,
+                        finding,
+                        "look for a common cause, such as a lost zone, and start them."
+                                + " Delete a store with 'store delete ID' only if it is lost"
+                                + " for good");
             } else {
                 List<String> deletions =
                         silent.stream()

@@ -59,7 +59,7 @@ public final class TopCommand {
         String interval = call.option(INTERVAL);
         Duration pause = interval == null ? DEFAULT_INTERVAL : Durations.parse(INTERVAL, interval);
         Console console = call.session().console();
-        TopPoller poller = new TopPoller(withShortTimeout(call.settings().connection()));
+        TopPoller poller = new TopPoller(withShortTimeout(call));
         TopSample first = poller.poll();
         if (first.failure() != null
                 && (first.members().isEmpty() || first.failure().exit() == ExitCode.PERMISSION)) {
@@ -149,8 +149,13 @@ public final class TopCommand {
         return pressed;
     }
 
-    /** Caps the request timeout, so that a failure shows within seconds. */
-    private static Connection withShortTimeout(Connection to) {
-        return to.timeout().compareTo(TIMEOUT_MAX) > 0 ? to.withTimeout(TIMEOUT_MAX) : to;
+    /**
+     * Caps the request timeout, so that a failure shows within seconds, unless the user set one.
+     */
+    private static Connection withShortTimeout(Invocation call) {
+        Connection to = call.settings().connection();
+        boolean capped =
+                call.option("--timeout") == null && to.timeout().compareTo(TIMEOUT_MAX) > 0;
+        return capped ? to.withTimeout(TIMEOUT_MAX) : to;
     }
 }

@@ -31,6 +31,7 @@ import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.units.PdRelease;
+import org.pdtoolkit.units.RegionHeap;
 
 /** The checks of {@code migrate check}. A failed check blocks the move; a warning names a loss. */
 final class MigrationChecks {
@@ -477,8 +478,28 @@ final class MigrationChecks {
             report.failed("size", text, step);
         } else if (used > quota / 2) {
             report.warning("size", text, step);
-        } else {
-            report.ok("size", text);
+        }
+        regionsFit(heapBytes);
+        report.okIfSilent("size", text);
+    }
+
+    private void regionsFit(double heapBytes) {
+        long regions = JsonNumbers.unsigned(cluster.find(API + "regions/count"), "count");
+        long capacity = RegionHeap.capacity((long) heapBytes);
+        if (regions > capacity * RegionHeap.WARNING_SHARE) {
+            report.add(
+                    "size",
+                    regions > capacity ? CheckReport.Verdict.FAILED : CheckReport.Verdict.WARNING,
+                    "there are "
+                            + regions
+                            + " regions; a heap of "
+                            + Sizes.text(heapBytes)
+                            + " holds about "
+                            + capacity,
+                    "give pd-node a heap of "
+                            + RegionHeap.advised(regions)
+                            + ", and pass that as --heap",
+                    List.of());
         }
     }
 

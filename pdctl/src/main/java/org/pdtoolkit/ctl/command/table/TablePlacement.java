@@ -13,6 +13,7 @@ import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterState;
+import org.pdtoolkit.ctl.model.HotLeaders;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.preview.RuleCheck;
@@ -73,7 +74,7 @@ final class TablePlacement {
     static TablePlacement read(PdClient client, TableRanges table) {
         TablePlacement placement = new TablePlacement(client, table);
         Map<String, List<ClusterState.Hot>> hot =
-                ClusterState.readHot(client).stream()
+                HotLeaders.all(client).stream()
                         .collect(Collectors.groupingBy(ClusterState.Hot::region));
         table.scan(
                 client,

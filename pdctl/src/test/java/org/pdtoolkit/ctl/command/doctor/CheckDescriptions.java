@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.pdtoolkit.ctl.model.MemberAssessment;
+import org.pdtoolkit.units.RegionHeap;
 
 /**
  * Describes doctor's checks for its man page, with the thresholds that the checks use. {@code
@@ -69,6 +70,10 @@ public final class CheckDescriptions {
                 HostChecks.BLOCKED_SECONDS,
                 HostChecks.OUTLIERS);
         add("swap", "Warns if any memory of a member is swapped out.");
+        add(
+                "heap",
+                "Warns if the regions fill more than %.0f%% of what a pd-node's heap holds.",
+                100 * RegionHeap.WARNING_SHARE);
         add(
                 "clock",
                 "Fails if the clocks of two members differ by more than %d ms, beyond the"

@@ -48,7 +48,8 @@ public final class MemberCalls implements PdCalls {
         // Omit a leader that has not published its client URLs yet, because clients give up on a
         // leader without URLs.
         leadership
-                .leader()
+                .loadingLeader()
+                .or(leadership::leader)
                 .filter(leader -> !leader.clientUrls().isEmpty())
                 .ifPresent(leader -> response.setLeader(message(leader)));
         leadership.raftLeader().ifPresent(leader -> response.setEtcdLeader(message(leader)));

@@ -35,6 +35,10 @@ public final class RegionSyncClient implements AutoCloseable {
     public static final long TICK_MILLIS = 1_000;
 
     private static final int GRACE_TICKS = 30;
+
+    /** The messages that may wait for the "regions" thread. Flow control holds back the rest. */
+    private static final int QUEUED_MAX = 32;
+
     private static final Logger LOG = LogManager.getLogger(RegionSyncClient.class);
 
     private final PdLeadership leadership;
@@ -162,6 +166,7 @@ public final class RegionSyncClient implements AutoCloseable {
         @Override
         public void beforeStart(ClientCallStreamObserver<SyncRegionRequest> leader) {
             server = leader;
+            leader.disableAutoRequestWithInitial(QUEUED_MAX);
         }
 
         void sendRequest() {
@@ -199,12 +204,9 @@ public final class RegionSyncClient implements AutoCloseable {
             List<Region> valid =
                     regions.stream().filter(one -> RegionValidator.problem(one) == null).toList();
             valid.forEach(identity.idPool()::observe);
-            if (everything) {
-                cluster.applySyncedRegions(valid, () -> {});
-            } else {
-                cluster.applySyncedRegions(
-                        valid, () -> onApplied(message.getStartIndex(), regions));
-            }
+            Runnable then =
+                    everything ? () -> {} : () -> onApplied(message.getStartIndex(), regions);
+            cluster.applySyncedRegions(valid, then).thenRun(() -> server.request(1));
         }
 
         /**

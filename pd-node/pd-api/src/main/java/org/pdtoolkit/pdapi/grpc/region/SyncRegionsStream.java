@@ -3,7 +3,9 @@ package org.pdtoolkit.pdapi.grpc.region;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,6 +42,15 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
     private long position;
 
     private Bytes reached = Bytes.EMPTY;
+
+    /** Whether all of {@link #all} has been sent. */
+    private boolean scanned;
+
+    /**
+     * The latest change of each region since the full sync began, in the order of those changes.
+     * The history is too short to keep them while millions of regions are sent.
+     */
+    private Map<Long, Region> missed = new LinkedHashMap<>();
 
     /**
      * The index, in the history of region changes, of the next change to send. Negative until the
@@ -83,6 +94,8 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
         all = start.snapshot();
         position = 0;
         reached = Bytes.EMPTY;
+        scanned = false;
+        missed.clear();
         if (start.upToDate()) {
             client.onNext(message(next, List.of()));
         }
@@ -99,6 +112,9 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
     private void sendBatch() {
         woken.set(false);
         synchronized (this) {
+            if (all != null && !ended) {
+                collectMissed();
+            }
             if (ended || next < 0 || !client.isReady()) {
                 return;
             }
@@ -111,22 +127,37 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
         scheduleSend();
     }
 
+    private void collectMissed() {
+        List<Region> changes = calls.history().since(next, Integer.MAX_VALUE);
+        if (changes != null) {
+            for (Region region : changes) {
+                missed.remove(region.id());
+                missed.put(region.id(), region);
+            }
+            next += changes.size();
+        }
+    }
+
     /**
-     * Sends the next batch of a full sync. After the last batch, an empty message carries the index
-     * of the next change.
+     * Sends the next batch of a full sync: the snapshot, and then what has changed meanwhile. After
+     * the last batch, an empty message carries the index of the next change.
      */
     private void sendSnapshotBatch() {
-        List<Region> some = all.scan(new KeySpan(reached, Bytes.EMPTY), BATCH);
+        List<Region> some =
+                scanned ? List.of() : all.scan(new KeySpan(reached, Bytes.EMPTY), BATCH);
+        reached = some.isEmpty() ? Bytes.EMPTY : some.get(some.size() - 1).endKey();
+        scanned = reached.isEmpty();
         if (some.isEmpty()) {
-            all = null;
-            client.onNext(message(next, some));
-            return;
+            some = missed.values().stream().limit(BATCH).toList();
+            some.forEach(region -> missed.remove(region.id()));
         }
-        client.onNext(message(position, some));
-        position += some.size();
-        reached = some.get(some.size() - 1).endKey();
-        if (reached.isEmpty()) {
+        if (!some.isEmpty()) {
+            client.onNext(message(position, some));
+            position += some.size();
+        }
+        if (scanned && missed.isEmpty()) {
             all = null;
+            missed = new LinkedHashMap<>();
             client.onNext(message(next, List.of()));
         }
     }

@@ -1,18 +1,27 @@
 package org.pdtoolkit.pdapi.http.region;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import org.pdtoolkit.cluster.region.RegionStatistics;
-import org.pdtoolkit.cluster.region.RegionStatistics.HotRegions;
+import org.pdtoolkit.cluster.region.RegionStatistics.HotList;
 import org.pdtoolkit.cluster.region.RegionStatistics.HotStore;
 import org.pdtoolkit.cluster.region.RegionStatistics.PeerLoad;
 import org.pdtoolkit.cluster.region.RegionStatistics.StoreRates;
 import org.pdtoolkit.net.port.HttpCall;
+import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.GoTimes;
@@ -36,12 +45,21 @@ import org.pdtoolkit.wire.RequestErrors;
  */
 public final class HotEndpoints implements HttpEndpoints {
     private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final int HOTTEST_MAX = 1_000;
 
     private final PdCluster bootstrap;
     private final RegionStatistics statistics;
     private final GoTimes times;
+    private final Executor writers;
 
-    public HotEndpoints(PdCluster bootstrap, RegionStatistics statistics, GoTimes times) {
+    /**
+     * Creates the endpoints.
+     *
+     * @param writers the executor that serializes the lists
+     */
+    public HotEndpoints(
+            PdCluster bootstrap, RegionStatistics statistics, GoTimes times, Executor writers) {
+        this.writers = writers;
         this.bootstrap = bootstrap;
         this.statistics = statistics;
         this.times = times;
@@ -65,30 +83,79 @@ public final class HotEndpoints implements HttpEndpoints {
                 }
                 ids.add(GoNumbers.parseId(text));
             }
+            String hottest = Query.first(call, "hottest");
+            if (!hottest.matches("([1-9][0-9]{0,8})?")) {
+                return CompletableFuture.completedFuture(
+                        HttpResponses.message(400, "hottest must be a positive number"));
+            }
             return statistics
-                    .hotRegions(traffic, ids)
-                    .thenApply(hot -> HttpResponses.tree(200, regionsJson(hot)));
+                    .storeIds(ids)
+                    .thenCompose(
+                            stores ->
+                                    hottest.isEmpty()
+                                            ? CompletableFuture.completedFuture(
+                                                    all(traffic, stores))
+                                            : hottest(traffic, stores, Integer.parseInt(hottest)));
         };
     }
 
-    private Map<String, Object> regionsJson(HotRegions hot) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("as_peer", storesJson(hot.asPeer()));
-        json.put("as_leader", storesJson(hot.asLeader()));
-        return json;
+    private HttpReply all(Traffic traffic, List<Long> stores) {
+        if (stores.isEmpty()) {
+            return leaders(List.of());
+        }
+        return HttpReply.streamed(
+                200,
+                List.of(new HttpField("Content-Type", HttpResponses.JSON)),
+                new HotListPublisher(statistics, traffic, stores, this::storeJson, writers));
     }
 
-    private Map<String, Object> storesJson(List<HotStore> stores) {
+    /** Lists only the leaders with the highest byte rates, and only the stores that have one. */
+    private CompletionStage<HttpReply> hottest(Traffic traffic, List<Long> stores, int count) {
+        Queue<PeerLoad> kept =
+                new PriorityQueue<>(Comparator.comparingDouble(peer -> peer.rates().bytes()));
+        List<HotStore> totals = new ArrayList<>();
+        Consumer<HotStore> keep =
+                store -> {
+                    totals.add(store.with(List.of()));
+                    for (PeerLoad peer : store.peers()) {
+                        kept.add(peer);
+                        if (kept.size() > Math.min(count, HOTTEST_MAX)) {
+                            kept.remove();
+                        }
+                    }
+                };
+        return statistics
+                .forEachHotStore(new HotList(traffic, true), stores, keep)
+                .thenApplyAsync(done -> leaders(withPeers(totals, kept)), writers);
+    }
+
+    private static List<HotStore> withPeers(List<HotStore> totals, Collection<PeerLoad> peers) {
+        Map<Long, List<PeerLoad>> byStore =
+                peers.stream()
+                        .sorted(Comparator.comparingLong(PeerLoad::regionId))
+                        .collect(Collectors.groupingBy(PeerLoad::storeId));
+        return totals.stream()
+                .filter(store -> byStore.containsKey(store.storeId()))
+                .map(store -> store.with(byStore.get(store.storeId())))
+                .toList();
+    }
+
+    private HttpReply leaders(List<HotStore> stores) {
         Map<String, Object> byId = new TreeMap<>();
-        for (HotStore store : stores) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            put(json, "store_", store.rates());
-            put(json, "total_flow_", store.hotRates());
-            json.put("regions_count", (long) store.peers().size());
-            json.put("statistics", store.peers().stream().map(this::peerJson).toList());
-            byId.put(Long.toUnsignedString(store.storeId()), json);
-        }
-        return byId;
+        stores.forEach(store -> byId.put(Long.toUnsignedString(store.storeId()), storeJson(store)));
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("as_peer", Map.of());
+        json.put("as_leader", byId);
+        return HttpResponses.tree(200, json);
+    }
+
+    private Map<String, Object> storeJson(HotStore store) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        put(json, "store_", store.rates());
+        put(json, "total_flow_", store.hotRates());
+        json.put("regions_count", (long) store.peers().size());
+        json.put("statistics", store.peers().stream().map(this::peerJson).toList());
+        return json;
     }
 
     private static void put(Map<String, Object> json, String prefix, Loads loads) {
@@ -145,7 +212,7 @@ public final class HotEndpoints implements HttpEndpoints {
         List<String> ids = Query.values(call, "region_id");
         return statistics
                 .hotBuckets()
-                .thenApply(
+                .thenApplyAsync(
                         byRegion -> {
                             Map<String, Object> json = new TreeMap<>();
                             byRegion.forEach(
@@ -156,7 +223,8 @@ public final class HotEndpoints implements HttpEndpoints {
                                         }
                                     });
                             return HttpResponses.tree(200, json);
-                        });
+                        },
+                        writers);
     }
 
     private static List<Object> json(List<HotBuckets.Bucket> buckets) {

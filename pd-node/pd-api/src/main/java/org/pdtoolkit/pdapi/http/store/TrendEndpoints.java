@@ -1,6 +1,7 @@
 package org.pdtoolkit.pdapi.http.store;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.cluster.operator.StoreMoves;
 import org.pdtoolkit.cluster.region.RegionStatistics;
-import org.pdtoolkit.cluster.region.RegionStatistics.HotStore;
+import org.pdtoolkit.cluster.region.RegionStatistics.HotList;
 import org.pdtoolkit.cluster.store.StoreQueries;
 import org.pdtoolkit.cluster.store.StoreStatus;
 import org.pdtoolkit.net.port.HttpCall;
@@ -55,24 +56,32 @@ public record TrendEndpoints(
     }
 
     private CompletionStage<List<Map<String, Object>>> loads(List<StoreStatus> all) {
-        RegionStatistics statistics = new RegionStatistics(scheduling);
-        return statistics
-                .hotRegions(Traffic.WRITE, List.of())
+        return flows(new HotList(Traffic.WRITE, false), all)
                 .thenCombine(
-                        statistics.hotRegions(Traffic.READ, List.of()),
+                        flows(new HotList(Traffic.READ, true), all),
                         (writes, reads) ->
-                                all.stream()
-                                        .map(
-                                                store ->
-                                                        load(
-                                                                store,
-                                                                writes.asPeer(),
-                                                                reads.asLeader()))
-                                        .toList());
+                                all.stream().map(store -> load(store, writes, reads)).toList());
+    }
+
+    /** Returns the byte rates of the hot peers, by store id. */
+    private CompletionStage<Map<Long, List<Double>>> flows(HotList list, List<StoreStatus> all) {
+        Map<Long, List<Double>> flows = new HashMap<>();
+        List<Long> ids = all.stream().map(store -> store.meta().getId()).toList();
+        return new RegionStatistics(scheduling)
+                .forEachHotStore(
+                        list,
+                        ids,
+                        store ->
+                                flows.put(
+                                        store.storeId(),
+                                        store.peers().stream()
+                                                .map(peer -> peer.rates().bytes())
+                                                .toList()))
+                .thenApply(done -> flows);
     }
 
     private static Map<String, Object> load(
-            StoreStatus store, List<HotStore> writes, List<HotStore> reads) {
+            StoreStatus store, Map<Long, List<Double>> writes, Map<Long, List<Double>> reads) {
         Map<String, Object> json = new LinkedHashMap<>();
         long id = store.meta().getId();
         json.put("id", id);
@@ -89,13 +98,8 @@ public record TrendEndpoints(
     }
 
     private static void putFlows(
-            Map<String, Object> json, String prefix, long id, List<HotStore> hot) {
-        List<Double> flows =
-                hot.stream()
-                        .filter(store -> store.storeId() == id)
-                        .flatMap(store -> store.peers().stream())
-                        .map(peer -> peer.rates().bytes())
-                        .toList();
+            Map<String, Object> json, String prefix, long id, Map<Long, List<Double>> hot) {
+        List<Double> flows = hot.getOrDefault(id, List.of());
         json.put(prefix + "_flow", flows.stream().mapToDouble(Double::doubleValue).sum());
         json.put(prefix + "_region_flows", flows.isEmpty() ? null : flows);
     }

@@ -1,0 +1,90 @@
+package org.pdtoolkit.ctl.model;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.ClusterState.Hot;
+
+/** Reads the hot leaders as they arrive, because a large cluster's list does not fit the heap. */
+public final class HotLeaders {
+    private static final JsonFactory JSON = new JsonFactory();
+    private static final Comparator<Hot> BY_RATE = Comparator.comparingDouble(Hot::rate);
+
+    private HotLeaders() {}
+
+    /** Reads all hot leaders, hottest first. */
+    public static List<Hot> all(PdClient client) {
+        return merge(
+                read(client, "write", "", Integer.MAX_VALUE),
+                read(client, "read", "", Integer.MAX_VALUE));
+    }
+
+    /**
+     * Reads the hottest leaders. Only pd-node selects them itself; pd-server sends all.
+     *
+     * @param kind read or write
+     */
+    static List<Hot> hottest(PdClient client, String kind, int count) {
+        return read(
+                client, kind, client.connection().isOffline() ? "" : "?hottest=" + count, count);
+    }
+
+    /** Returns the leaders of both lists, hottest first. */
+    static List<Hot> merge(List<Hot> writes, List<Hot> reads) {
+        return Stream.concat(writes.stream(), reads.stream()).sorted(BY_RATE.reversed()).toList();
+    }
+
+    private static List<Hot> read(PdClient client, String kind, String query, int count) {
+        List<Hot> kept = new ArrayList<>();
+        client.read(
+                "get the hot regions",
+                PdClient.API + "hotspot/regions/" + kind + query,
+                body -> {
+                    kept.clear();
+                    forEachStore(
+                            body,
+                            store -> {
+                                for (Object peer : Json.list(store, "statistics")) {
+                                    kept.add(
+                                            new Hot(
+                                                    Json.text(peer, "region_id"),
+                                                    Json.text(peer, "store_id"),
+                                                    kind,
+                                                    JsonNumbers.decimal(peer, "flow_bytes", 0)));
+                                }
+                                if (kept.size() > count) {
+                                    kept.sort(BY_RATE.reversed());
+                                    kept.subList(count, kept.size()).clear();
+                                }
+                            });
+                });
+        return kept;
+    }
+
+    private static void forEachStore(InputStream body, Consumer<Object> action) throws IOException {
+        try (JsonParser parser = JSON.createParser(body)) {
+            parser.nextToken();
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                boolean leaders = parser.currentName().equals("as_leader");
+                if (parser.nextToken() != JsonToken.START_OBJECT || !leaders) {
+                    parser.skipChildren();
+                    continue;
+                }
+                while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                    parser.nextToken();
+                    action.accept(Json.value(parser));
+                }
+            }
+        }
+    }
+}
