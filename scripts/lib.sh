@@ -122,9 +122,9 @@ find_heap_size() {
 }
 
 # Sets memory_limit to the bytes that this process's cgroup v2 may use, if the machine has more:
-# find_memory_limit [ROOT]. Older JVMs miss that limit since Linux 6.12, which omits it from /proc/cgroups.
+# find_memory_limit ROOT. Older JVMs miss that limit since Linux 6.12, which omits it from /proc/cgroups.
 find_memory_limit() {
-    local system=${1:-} line group='' bytes kib
+    local system=${1%/} line group='' bytes kib
     memory_limit=''
     [[ -r $system/proc/self/cgroup ]] && read -r _ kib _ 2>/dev/null <"$system/proc/meminfo" || return 0
     while IFS= read -r line; do
@@ -158,7 +158,7 @@ find_node_flags() {
         defaults+=" -Xms$((heap_mib < 256 ? heap_mib : 256))m"
     else
         defaults+=' -Xms256m -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops'
-        find_memory_limit
+        find_memory_limit /
         if [[ -n $memory_limit && ${JAVA_TOOL_OPTIONS:-}${JDK_JAVA_OPTIONS:-} != *MaxRAM=* ]] && ((java_major < 25)); then
             defaults+=" -XX:MaxRAM=$memory_limit"
         fi

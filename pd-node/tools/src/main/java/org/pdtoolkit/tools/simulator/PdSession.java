@@ -8,8 +8,10 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -57,6 +59,10 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
     private final Executor owner;
     private final Map<Long, ClientCallStreamObserver<RegionHeartbeatRequest>> streams =
             new HashMap<>();
+
+    /** The streams that PD has ended. Like TiKV, a store notices that only when it next sends. */
+    private final Set<StreamObserver<RegionHeartbeatRequest>> ended = new HashSet<>();
+
     private SimCluster world;
     private RecoveryExecutor recovery;
     private Channel leader;
@@ -143,6 +149,7 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
         leader = null;
         streams.values().forEach(stream -> stream.cancel("reconnecting to the PD leader", null));
         streams.clear();
+        ended.clear();
     }
 
     /**
@@ -245,7 +252,7 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
             owner.execute(
                     () -> {
                         if (opened == connection && streams.containsValue(requests)) {
-                            disconnect();
+                            ended.add(requests);
                         }
                     });
         }
@@ -264,6 +271,10 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
         ClientCallStreamObserver<RegionHeartbeatRequest> stream = streams.get(storeId);
         if (stream == null) {
             stream = open(storeId);
+        }
+        if (ended.contains(stream)) {
+            disconnect();
+            return false;
         }
         if (!stream.isReady()) {
             return false;
@@ -290,18 +301,30 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
                 });
     }
 
-    /** Requests the GC safe point. Like TiKV, a store has at most one request in flight. */
+    /**
+     * Requests the GC safe point. Like TiKV, a store has at most one request in flight, and
+     * reconnects if it fails. A failed store heartbeat causes no reconnect.
+     */
     private void pollSafePoint(SimStore store) {
         if (store.pollingSafePoint) {
             return;
         }
         store.pollingSafePoint = true;
+        int asked = connection;
         asyncStub()
                 .getGCSafePoint(
                         GetGCSafePointRequest.newBuilder().setHeader(header).build(),
                         new UnaryObserver<GetGCSafePointResponse>(
                                 response -> onSafePoint(store, response),
-                                () -> store.pollingSafePoint = false));
+                                failure -> {
+                                    store.pollingSafePoint = false;
+                                    // A timeout may be the fault of this process, which runs all
+                                    // stores.
+                                    if (asked == connection
+                                            && failure.getCode() != Status.Code.DEADLINE_EXCEEDED) {
+                                        disconnect();
+                                    }
+                                }));
     }
 
     private void onSafePoint(SimStore store, GetGCSafePointResponse response) {
@@ -334,7 +357,7 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
                 .storeHeartbeat(
                         heartbeat.setHeader(header).build(),
                         new UnaryObserver<StoreHeartbeatResponse>(
-                                answer -> onStoreHeartbeatResponse(store, answer), () -> {}));
+                                answer -> onStoreHeartbeatResponse(store, answer), failure -> {}));
     }
 
     /**
@@ -383,7 +406,7 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
                                         world.splitGranted(region, keys, answer.getIdsList());
                                     }
                                 },
-                                () -> world.splitRefused(region)));
+                                failure -> world.splitRefused(region)));
     }
 
     @Override
@@ -395,16 +418,17 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
                                     .setHeader(header)
                                     .addAllRegions(regions)
                                     .build(),
-                            new UnaryObserver<ReportBatchSplitResponse>(ignored -> {}, () -> {}));
+                            new UnaryObserver<ReportBatchSplitResponse>(
+                                    ignored -> {}, failure -> {}));
         }
     }
 
     /** Posts the response of a unary call to the simulator thread. */
     private final class UnaryObserver<T> implements StreamObserver<T> {
         private final Consumer<T> answered;
-        private final Runnable failed;
+        private final Consumer<Status> failed;
 
-        UnaryObserver(Consumer<T> answered, Runnable failed) {
+        UnaryObserver(Consumer<T> answered, Consumer<Status> failed) {
             this.answered = answered;
             this.failed = failed;
         }
@@ -416,7 +440,7 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
 
         @Override
         public void onError(Throwable failure) {
-            owner.execute(failed);
+            owner.execute(() -> failed.accept(Status.fromThrowable(failure)));
         }
 
         @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.support.ClientPorts;
+import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.pdpb.Error;
 import org.pdtoolkit.wire.pdpb.ErrorType;
 import org.pdtoolkit.wire.pdpb.GetGCSafePointRequest;
@@ -38,6 +40,7 @@ class PdSessionTest {
     private static final class ScriptedPd extends PDGrpc.PDImplBase {
         private volatile String url = "";
         private volatile long safePoint;
+        private volatile boolean membersChanged;
 
         private static <T> void respond(StreamObserver<T> to, T response) {
             to.onNext(response);
@@ -53,7 +56,7 @@ class PdSessionTest {
         @Override
         public void getMembers(GetMembersRequest request, StreamObserver<GetMembersResponse> to) {
             Member self = Member.newBuilder().addClientUrls(url).build();
-            respond(to, GetMembersResponse.newBuilder().setLeader(self).build());
+            respond(to, GetMembersResponse.newBuilder().addMembers(self).setLeader(self).build());
         }
 
         @Override
@@ -65,6 +68,10 @@ class PdSessionTest {
         @Override
         public void getGCSafePoint(
                 GetGCSafePointRequest request, StreamObserver<GetGCSafePointResponse> to) {
+            if (membersChanged) {
+                to.onError(Status.UNAVAILABLE.asException());
+                return;
+            }
             GetGCSafePointResponse.Builder response =
                     GetGCSafePointResponse.newBuilder().setSafePoint(safePoint);
             respond(to, (safePoint == 0 ? response.setHeader(error("held")) : response).build());
@@ -82,6 +89,47 @@ class PdSessionTest {
         pd.throwIfFailed();
     }
 
+    /** The scripted PD ends each region heartbeat stream at once, as unimplemented. */
+    @Test
+    void storesReconnectOnlyWhenTheySendOnAnEndedStreamOrTheirPollFails()
+            throws InterruptedException {
+        MemberConnections channels = MemberDialer.ofClient(Optional.empty()).connections("test");
+        try (ClientPort port =
+                ClientPorts.open(
+                        List.of(leader),
+                        call -> CompletableFuture.completedStage(HttpReply.empty(404)))) {
+            leader.url = "http://127.0.0.1:" + port.addresses().get(0).getPort();
+            try (PdSession pd = new PdSession(List.of(leader.url), channels, responses::add)) {
+                SimCluster cluster = new SimCluster(new SimCluster.Load(96, 0), pd);
+                cluster.add(new SimStore(7, 1, 1_000));
+                Region.Builder meta = Region.newBuilder().setId(2);
+                meta.addPeersBuilder().setId(3).setStoreId(7);
+                SimRegion region = new SimRegion(meta.build(), 3, 1);
+                cluster.add(region);
+                pd.serve(cluster);
+                connect(pd);
+
+                pd.report(region);
+                responses.take().run();
+                poll(pd, 1);
+                assertTrue(pd.connected());
+                assertFalse(pd.report(region));
+                assertFalse(pd.connected());
+
+                connect(pd);
+                leader.membersChanged = true;
+                poll(pd, 1);
+                assertFalse(pd.connected());
+            }
+        }
+    }
+
+    private static void connect(PdSession pd) {
+        while (!pd.connected()) {
+            pd.connect();
+        }
+    }
+
     @Test
     void logsErrorsAndFailsOnLowerSafePointUnlessRestarted() throws InterruptedException {
         MemberConnections channels = MemberDialer.ofClient(Optional.empty()).connections("test");
@@ -97,9 +145,7 @@ class PdSessionTest {
                 List<String> log = new ArrayList<>();
                 pd.serve(cluster);
                 pd.onErrorResponse(log::add);
-                while (!pd.connected()) {
-                    pd.connect();
-                }
+                connect(pd);
 
                 poll(pd, 200);
                 poll(pd, 0);
