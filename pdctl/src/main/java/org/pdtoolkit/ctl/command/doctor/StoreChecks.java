@@ -136,6 +136,46 @@ final class StoreChecks {
         return silent.stream().filter(id -> !planned.contains(id)).toList();
     }
 
+    private void reportSilent(List<Long> silent, int up, boolean regionsHaveQuorum) {
+        String finding =
+                "no heartbeats from "
+                        + Words.stores(silent)
+                        + (silent.size() == 1 ? " at " + stores.get(silent.get(0)).address() : "");
+        String start = "start " + Words.stores(silent);
+        if (!regionsHaveQuorum) {
+            report.failed(
+                    STORES,
+                    finding,
+                    start + "; do not delete a store while regions may lack a quorum");
+        } else if (up < cluster.maxReplicas()) {
+            report.failed(
+                    STORES,
+                    finding,
+                    start
+                            + ". To replace a lost store, add a new one first: max-replicas is "
+                            + cluster.maxReplicas());
+        } else if (silent.size() > DELETIONS_MAX) {
+            report.failed(
+                    STORES,
+                    finding,
+                    "look for a common cause, such as a lost zone, and start them."
+                            + " Delete a store only if it is lost for good");
+        } else {
+            List<String> deletions =
+                    silent.stream()
+                            .map(id -> commands.pdctl("store delete", Long.toUnsignedString(id)))
+                            .toList();
+            report.add(
+                    STORES,
+                    Verdict.FAILED,
+                    finding,
+                    start
+                            + ". If a store is lost for good, delete it, so that PD replaces"
+                            + " its peers now",
+                    deletions);
+        }
+    }
+
     private void heartbeats(boolean regionsHaveQuorum) {
 
         List<Long> stopped = new ArrayList<>(staying(State.SILENT));
@@ -143,49 +183,7 @@ final class StoreChecks {
         List<Long> silent = withoutPlannedStops(stopped, regionsHaveQuorum);
         int up = staying(State.LIVE).size();
         if (!silent.isEmpty()) {
-            String finding =
-                    "no heartbeats from "
-                            + Words.stores(silent)
-                            + (silent.size() == 1
-                                    ? " at " + stores.get(silent.get(0)).address()
-                                    : "");
-            String start = "start " + Words.stores(silent);
-            if (!regionsHaveQuorum) {
-                report.failed(
-                        STORES,
-                        finding,
-                        start + "; do not delete a store while regions may lack a quorum");
-            } else if (up < cluster.maxReplicas()) {
-                report.failed(
-                        STORES,
-                        finding,
-                        start
-                                + ". To replace a lost store, add a new one first: max-replicas is "
-                                + cluster.maxReplicas());
-            } else if (silent.size() > DELETIONS_MAX) {
-                report.failed(
-                        STORES,
-                        finding,
-                        "look for a common cause, such as a lost zone, and start them."
-                                + " Delete a store with 'store delete ID' only if it is lost"
-                                + " for good");
-            } else {
-                List<String> deletions =
-                        silent.stream()
-                                .map(
-                                        id ->
-                                                commands.pdctl(
-                                                        "store delete", Long.toUnsignedString(id)))
-                                .toList();
-                report.add(
-                        STORES,
-                        Verdict.FAILED,
-                        finding,
-                        start
-                                + ". If a store is lost for good, delete it, so that PD replaces"
-                                + " its peers now",
-                        deletions);
-            }
+            reportSilent(silent, up, regionsHaveQuorum);
         }
         List<Long> returning =
                 staying(State.LIVE).stream()
