@@ -28,6 +28,9 @@ public final class FailoverComparison {
     /** pd-server gives up the leadership if it campaigns more than three times in five minutes. */
     private static final int PD_TRANSFERS_MAX = 6;
 
+    /** Each transfer with a longer pause is listed. */
+    private static final int NOTICEABLE_MILLIS = 100;
+
     /** How long the quorum stays lost. Both servers' leaders and leases have expired by then. */
     private static final Duration OUTAGE = Duration.ofSeconds(8);
 
@@ -101,6 +104,13 @@ public final class FailoverComparison {
                         new FailoverBench.Plan(
                                 transfers > 0 ? 0 : KILLS, 0, transfers, 1, true, killed -> {}));
         System.out.println(system + " " + result.json());
+        double[] gaps = result.transferGapMillis();
+        for (int i = 0; i < gaps.length; i++) {
+            if (gaps[i] > NOTICEABLE_MILLIS) {
+                System.out.println(
+                        system + ": transfer " + (i + 1) + " took " + Math.round(gaps[i]) + " ms");
+            }
+        }
         if (!result.holds()) {
             throw new IllegalStateException(system + " broke a guarantee: " + result.violations());
         }
