@@ -24,6 +24,7 @@ import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.ConfigSchema;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.member.peer.ParserFuzz;
+import org.pdtoolkit.tests.support.Seeds;
 
 /**
  * Bad values in files, flags and environment variables must produce either a configuration or a
@@ -155,7 +156,7 @@ class GeneratedConfigTest {
     @Test
     @Tag("long")
     void manyBadValues() {
-        ParserFuzz.run(100_000, ALLOCATED_BYTES_MAX, this::load);
+        ParserFuzz.run(Seeds.ofLongRun(1, 100_000), ALLOCATED_BYTES_MAX, this::load);
     }
 
     private void load(SplittableRandom random) throws IOException {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.function.ThrowingConsumer;
+import org.pdtoolkit.tests.support.Seeds;
 
 /**
  * Fuzzes a parser with randomly corrupted input from a fixed seed. Set {@code -Dseed} to try other
@@ -39,13 +40,19 @@ public final class ParserFuzz {
      */
     public static void run(
             int trials, long allocatedBytesMax, ThrowingConsumer<SplittableRandom> trial) {
-        long first = Long.getLong("seed", 1);
+        run(new Seeds(1, trials, false), allocatedBytesMax, trial);
+    }
+
+    /** Runs one trial per seed, as a long test does. */
+    public static void run(
+            Seeds seeds, long allocatedBytesMax, ThrowingConsumer<SplittableRandom> trial) {
+        long first = Long.getLong("seed", seeds.first());
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long[] seed = {first};
         assertTimeoutPreemptively(
                 HANG,
                 () -> {
-                    for (; seed[0] < first + trials; seed[0]++) {
+                    for (; seed[0] < first + seeds.count(); seed[0]++) {
                         long before = threads.getCurrentThreadAllocatedBytes();
                         try {
                             trial.accept(new SplittableRandom(seed[0]));
