@@ -303,6 +303,9 @@ class MemberCallsTest {
 
     /** Keeps a request in flight during the transfer, which only the next leader can serve. */
     private void checkTimestampRelay(String condition, int caller, int target) throws Exception {
+        // For an election timeout, the leader takes a killed member for alive. A transfer to it
+        // would fail and end the stream, so wait until the new process follows the leader.
+        awaitOk("GET", target, "/pd/api/v2/ready", "");
         long before = timestampStreams(target);
         TsoRequest request = timestampRequest();
         ClientCall<TsoRequest, TsoResponse> stream =
