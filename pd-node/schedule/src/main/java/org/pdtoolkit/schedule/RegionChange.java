@@ -36,7 +36,7 @@ public record RegionChange(Region region, Region before, List<Region> displaced,
     public boolean metadataChanged() {
         return changed()
                 && (before == null
-                        || !region.epoch().equals(before.epoch())
+                        || !region.sameEpoch(before)
                         || !region.startKey().equals(before.startKey())
                         || !region.endKey().equals(before.endKey())
                         || !region.rest().equals(before.rest())

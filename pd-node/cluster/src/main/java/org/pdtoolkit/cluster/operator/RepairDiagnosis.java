@@ -18,8 +18,8 @@ import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.outage.RegionHealth;
 import org.pdtoolkit.schedule.region.Peer;
-import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment.State;
@@ -136,20 +136,10 @@ final class RepairDiagnosis {
                 lost.add(peer.storeId());
             }
         }
-        // The joint state needs a majority of both the old and the new voters.
-        boolean quorum =
-                majority(region, lost, PeerRole.DEMOTING_VOTER)
-                        && majority(region, lost, PeerRole.INCOMING_VOTER);
-        return quorum ? Set.of() : lost;
-    }
-
-    private static boolean majority(Region region, Set<Long> lost, PeerRole alsoVotes) {
-        List<Peer> voters =
-                region.peers().stream()
-                        .filter(peer -> peer.role() == PeerRole.VOTER || peer.role() == alsoVotes)
-                        .toList();
-        long alive = voters.stream().filter(peer -> !lost.contains(peer.storeId())).count();
-        return alive > voters.size() / 2;
+        List<Peer> peers = region.peers();
+        return RegionHealth.lacksQuorum(peers, i -> lost.contains(peers.get(i).storeId()))
+                ? lost
+                : Set.of();
     }
 
     /** Returns the finding for regions whose quorum is lost with the given stores. */

@@ -195,7 +195,7 @@ public final class RegionCodec {
         Bytes end = key(endFrom, endUntil, known == null ? null : known.endKey());
         return org.pdtoolkit.schedule.region.Region.builder(id)
                 .span(new KeySpan(start, end))
-                .epoch(new Epoch(version, confVer))
+                .epoch(version, confVer)
                 .peers(peers(known))
                 .rest(known != null && rest.equals(known.rest()) ? known.rest() : rest);
     }

@@ -2,7 +2,6 @@ package org.pdtoolkit.cluster.region;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -192,9 +191,6 @@ public final class RegionPersister {
                             if (++loadedCount % HEAP_CHECK_EVERY == 0) {
                                 checkHeap(loadedCount);
                             }
-                            if (some.size() == LOAD_BATCH) {
-                                deliver(some, consumer);
-                            }
                         });
         deliver(some, consumer);
         result.damage()
@@ -210,14 +206,15 @@ public final class RegionPersister {
         }
     }
 
-    /**
-     * Passes a batch of loaded regions to the consumer in key order, which makes insertion into the
-     * region index CPU-cache friendly.
-     */
-    private static void deliver(List<Region> some, Consumer<List<Region>> consumer) {
-        some.sort(Comparator.comparing(Region::startKey));
-        consumer.accept(List.copyOf(some));
-        some.clear();
+    /** Passes the loaded regions to the consumer in key order, in which the index only appends. */
+    private static void deliver(List<Region> all, Consumer<List<Region>> consumer) {
+        all.sort((one, other) -> one.startKey().compareTo(other.startKey()));
+        int from = 0;
+        do {
+            consumer.accept(
+                    List.copyOf(all.subList(from, Math.min(all.size(), from + LOAD_BATCH))));
+            from += LOAD_BATCH;
+        } while (from < all.size());
     }
 
     private void checkHeap(long count) {

@@ -139,7 +139,7 @@ public final class RegionResponses {
      * Estimates the encoded size of regions. These short loops also load them into the CPU cache
      * with overlapping misses, for which the encoder would wait one by one.
      */
-    private static long expectedSize(List<Region> regions) {
+    public static long expectedSize(List<Region> regions) {
         long size = 0;
         for (Region region : regions) {
             size += FIXED_BYTES + region.startKey().size() + region.endKey().size();

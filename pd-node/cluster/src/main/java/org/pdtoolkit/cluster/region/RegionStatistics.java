@@ -206,11 +206,7 @@ public final class RegionStatistics {
         Iterator<Long> ids = storeIds.iterator();
         return inSteps(
                 state -> {
-                    List<Store> some = new ArrayList<>();
-                    while (ids.hasNext() && some.size() < STORES_PER_TASK) {
-                        Optional.ofNullable(state.cluster().stores().get(ids.next()))
-                                .ifPresent(some::add);
-                    }
+                    List<Store> some = nextStores(state, ids);
                     HotPeers hot = state.cluster().hot();
                     List<StoreLoad> loads =
                             list.leadersOnly()
@@ -219,6 +215,15 @@ public final class RegionStatistics {
                     loads.forEach(load -> action.accept(hotStore(state.cluster(), load)));
                     return ids.hasNext();
                 });
+    }
+
+    /** Takes the stores for one task, and skips those that were deleted meanwhile. */
+    private static List<Store> nextStores(Scheduling state, Iterator<Long> ids) {
+        List<Store> some = new ArrayList<>();
+        while (ids.hasNext() && some.size() < STORES_PER_TASK) {
+            Optional.ofNullable(state.cluster().stores().get(ids.next())).ifPresent(some::add);
+        }
+        return some;
     }
 
     private static HotStore hotStore(Cluster cluster, StoreLoad load) {
@@ -282,26 +287,40 @@ public final class RegionStatistics {
      *     selects all stores
      */
     public CompletableFuture<HotLoads> hotLoads(String engine) {
-        return cluster.query(state -> hotLoads(state.cluster(), engine));
+        HotLoads all = new HotLoads(new TreeMap<>(), new HashMap<>());
+        return storeIds(List.of())
+                .thenCompose(
+                        ids -> {
+                            Iterator<Long> left = ids.iterator();
+                            return inSteps(
+                                    state -> {
+                                        addLoads(
+                                                all,
+                                                state.cluster(),
+                                                nextStores(state, left),
+                                                engine);
+                                        return left.hasNext();
+                                    });
+                        })
+                .thenApply(done -> all);
     }
 
-    private static HotLoads hotLoads(Cluster cluster, String engine) {
+    private static void addLoads(HotLoads to, Cluster cluster, List<Store> stores, String engine) {
         boolean all = !engine.equals("tikv") && !engine.equals("tiflash");
-        Map<Long, String> engines = new TreeMap<>();
-        for (Store store : cluster.stores().all()) {
+        for (Store store : stores) {
             String storeEngine = store.info().tiflash() ? "tiflash" : "tikv";
             if (all || storeEngine.equals(engine)) {
-                engines.put(store.id(), storeEngine);
+                to.engines().put(store.id(), storeEngine);
             }
         }
-        Map<PeerKey, Loads> loads = new HashMap<>();
+
         for (Traffic traffic : Traffic.values()) {
-            for (StoreLoad store : cluster.hot().peerLoads(traffic)) {
+            for (StoreLoad store : cluster.hot().peerLoads(traffic, stores)) {
                 for (HotPeer hot : store.peers()) {
-                    loads.put(new PeerKey(traffic, hot.regionId(), hot.storeId()), hot.loads());
+                    to.loads()
+                            .put(new PeerKey(traffic, hot.regionId(), hot.storeId()), hot.loads());
                 }
             }
         }
-        return new HotLoads(engines, loads);
     }
 }

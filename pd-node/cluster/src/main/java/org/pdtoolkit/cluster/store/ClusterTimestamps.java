@@ -168,7 +168,7 @@ public final class ClusterTimestamps {
     /** Returns whether regions that cover all keys have sent a heartbeat to this PD leader. */
     private static boolean knowsAllPeers(Cluster cluster) {
         return cluster.regions().reported() == cluster.regions().size()
-                && cluster.regions().holes().isEmpty();
+                && cluster.regions().coversAllKeys();
     }
 
     /**

@@ -41,7 +41,11 @@ public final class ClientMemory {
     public static final ClientMemory GATEWAY =
             new ClientMemory("gateway", "large JSON responses", HEAP_BYTES / 6, 8 << 10);
 
-    public static final List<ClientMemory> ALL = List.of(CALLS, WATCHES, BUFFERS, GATEWAY);
+    /** The responses of large region scans, while they are encoded. */
+    public static final ClientMemory SCANS =
+            new ClientMemory("scans", "regions in scans", HEAP_BYTES / 3, 0);
+
+    public static final List<ClientMemory> ALL = List.of(CALLS, WATCHES, BUFFERS, GATEWAY, SCANS);
 
     private final String kind;
     private final String contents;

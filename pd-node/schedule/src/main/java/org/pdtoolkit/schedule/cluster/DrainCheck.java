@@ -8,8 +8,6 @@ import org.pdtoolkit.schedule.store.Store;
  * and before a tombstone is deleted. The region cache alone is not proof: after a restore, a leader
  * change or a lost region file, the cache can be incomplete or stale.
  *
- * <p>An instance is valid for one decision, because it caches a scan of all regions.
- *
  * <p>Not thread-safe; use only on the "regions" thread.
  */
 public final class DrainCheck {
@@ -39,9 +37,6 @@ public final class DrainCheck {
 
     private final Cluster cluster;
 
-    /** Whether the cached regions cover the whole key space. Null until first computed. */
-    private Boolean coversAllKeys;
-
     public DrainCheck(Cluster cluster) {
         this.cluster = cluster;
     }
@@ -67,15 +62,8 @@ public final class DrainCheck {
         // A store that never sent a heartbeat to any PD leader was never given a peer, so it counts
         // as empty even if the region cache has holes.
         boolean neverRan = !store.inherited() && !store.hasHeartbeatInTerm();
-        return regions.reported() == regions.size() && (neverRan || coversAllKeys())
+        return regions.reported() == regions.size() && (neverRan || regions.coversAllKeys())
                 ? Result.DRAINED
                 : Result.CACHE_INCOMPLETE;
-    }
-
-    private boolean coversAllKeys() {
-        if (coversAllKeys == null) {
-            coversAllKeys = cluster.regions().holes().isEmpty();
-        }
-        return coversAllKeys;
     }
 }

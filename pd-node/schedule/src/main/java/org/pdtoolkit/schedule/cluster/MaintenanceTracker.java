@@ -148,7 +148,7 @@ public final class MaintenanceTracker {
         // peers that TiKV has not destroyed yet.
         boolean holes =
                 stores.stream().anyMatch(store -> surplus(store) > 0)
-                        && !cluster.regions().holes().isEmpty();
+                        && !cluster.regions().coversAllKeys();
         Map<Long, Progress> found = new LinkedHashMap<>();
         stores.forEach(store -> found.put(store.id(), progress(store, holes ? surplus(store) : 0)));
         return found;

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import org.pdtoolkit.schedule.option.RegionSizes;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReader;
@@ -68,6 +69,10 @@ public final class RegionStateCounts {
     private final Settings settings;
     private final RegionSizes sizes;
     private final List<String> labels;
+
+    /** The number of peers that every region should have, or -1 if that depends on its keys. */
+    private final long wantedEverywhere;
+
     private final Set<Long> removing = new HashSet<>();
 
     /**
@@ -81,6 +86,12 @@ public final class RegionStateCounts {
         settings = cluster.settings();
         sizes = cluster.regionSizes();
         labels = settings.strings(Setting.LOCATION_LABELS);
+        if (!settings.enabled(Setting.ENABLE_PLACEMENT_RULES)) {
+            wantedEverywhere = settings.count(Setting.MAX_REPLICAS);
+        } else {
+            wantedEverywhere =
+                    rules.splits(KeySpan.ALL) ? -1 : peersOf(rules.of(Region.builder(0).build()));
+        }
         for (Store store : cluster.stores().all()) {
             if (store.removing()) {
                 removing.add(store.id());
@@ -200,8 +211,10 @@ public final class RegionStateCounts {
     }
 
     private long wantedPeers(Region region) {
-        return settings.enabled(Setting.ENABLE_PLACEMENT_RULES)
-                ? rules.of(region).stream().mapToInt(Rule::count).sum()
-                : settings.count(Setting.MAX_REPLICAS);
+        return wantedEverywhere >= 0 ? wantedEverywhere : peersOf(rules.of(region));
+    }
+
+    private static long peersOf(List<Rule> rules) {
+        return rules.stream().mapToInt(Rule::count).sum();
     }
 }

@@ -3,7 +3,6 @@ package org.pdtoolkit.schedule.cluster;
 import java.util.Map;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
-import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
@@ -15,7 +14,7 @@ import org.pdtoolkit.schedule.store.Store;
  * <p>Not thread-safe; use only on the "regions" thread.
  */
 final class StoreShare {
-    /** How long the sizes of key ranges are cached. Computing them scans all regions. */
+    /** How long the sizes of key ranges are cached. Computing them reads many regions. */
     private static final long SIZES_MILLIS = 60_000;
 
     private final Cluster cluster;
@@ -69,10 +68,6 @@ final class StoreShare {
     }
 
     private double sizeMib(KeySpan span) {
-        long sum = 0;
-        for (Region region : cluster.regions().scan(span, 0)) {
-            sum += region.flow().sizeMib();
-        }
-        return sum;
+        return (double) cluster.regions().estimatedSizeMib(span);
     }
 }

@@ -83,7 +83,8 @@ public final class HotPeers {
      * metadata is unchanged.
      */
     public void onRegionHeartbeat(Region region) {
-        caches.values().forEach(cache -> cache.removeStalePeers(region));
+        caches.get(Traffic.READ).removeStalePeers(region);
+        caches.get(Traffic.WRITE).removeStalePeers(region);
         RegionFlow flow = region.flow();
         if (flow.intervalSeconds() >= INTERVAL_SECONDS_MIN) {
             Loads written =
@@ -159,12 +160,13 @@ public final class HotPeers {
     }
 
     /** Returns the store's peers that have been hot for minutes, and not merged away since. */
-    private List<HotPeer> steadyPeers(Traffic traffic, long storeId) {
+    private List<HotPeer> steadyPeers(Traffic traffic, long storeId, boolean leadersOnly) {
         // Scale the minimum hot degree by the heartbeats per minute. Reads are reported more often
         // than writes, but must stay hot for the same time.
         long least = degreeMin() * traffic.perMinute();
         return caches.get(traffic).on(storeId).stream()
-                .filter(p -> p.steady(least) && regions.get(p.regionId()) != null)
+                .filter(p -> (p.leads() || !leadersOnly) && p.steady(least))
+                .filter(p -> regions.get(p.regionId()) != null)
                 .toList();
     }
 
@@ -221,7 +223,7 @@ public final class HotPeers {
             } else if (store.info().tiflash()) {
                 counted = Loads.NONE;
             }
-            loads.add(new StoreLoad(store, counted, steadyPeers(traffic, store.id())));
+            loads.add(new StoreLoad(store, counted, steadyPeers(traffic, store.id(), false)));
         }
         return loads;
     }
@@ -242,8 +244,7 @@ public final class HotPeers {
             if (store.removed() || store.info().tiflash() || closed) {
                 continue;
             }
-            List<HotPeer> leaders =
-                    steadyPeers(traffic, store.id()).stream().filter(HotPeer::leads).toList();
+            List<HotPeer> leaders = steadyPeers(traffic, store.id(), true);
             Loads all = rates(traffic, store);
             if (traffic == Traffic.WRITE) {
                 // Count only the writes of the store's hot leaders. The store also writes as a

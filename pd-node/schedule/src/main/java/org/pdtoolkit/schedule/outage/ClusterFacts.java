@@ -92,8 +92,8 @@ public final class ClusterFacts {
      * remaining step of its operator. A store may stop at any of them.
      */
     List<Configuration> configurations(Region region) {
-        Configuration current = configuration(region, region.peers(), List.of());
-        List<Step> remaining = steps.get(region.id());
+        Configuration current = current(region);
+        List<Step> remaining = steps.isEmpty() ? null : steps.get(region.id());
         if (remaining == null) {
             return List.of(current);
         }
@@ -115,6 +115,10 @@ public final class ClusterFacts {
             }
         }
         return all;
+    }
+
+    Configuration current(Region region) {
+        return configuration(region, region.peers(), List.of());
     }
 
     private static Region after(Region region, Step step) {

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.MaintenanceTracker;
 import org.pdtoolkit.schedule.operator.Operator;
@@ -14,7 +13,6 @@ import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.operator.Step;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
-import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment;
@@ -27,7 +25,6 @@ import org.pdtoolkit.schedule.store.StoreAssessment.State;
  * and can run on any thread.
  */
 public final class ClusterSnapshot {
-    private static final int PAGE_REGIONS = 1_024;
 
     private final ClusterFacts facts;
     private final RegionReader regions;
@@ -82,16 +79,12 @@ public final class ClusterSnapshot {
     /** Returns the failures that all regions survive. */
     public FaultTolerance tolerance() {
         ToleranceCheck check = new ToleranceCheck(facts, locationLabels);
-        scan(check);
+        check.addInAnyOrder(regions);
         return check.result();
     }
 
     private void scan(RegionSink sink) {
-        Bytes from = Bytes.EMPTY;
-        do {
-            List<Region> page = regions.scan(new KeySpan(from, Bytes.EMPTY), PAGE_REGIONS);
-            page.forEach(region -> sink.add(region, regions.reported(region)));
-            from = page.isEmpty() ? Bytes.EMPTY : page.get(page.size() - 1).endKey();
-        } while (!from.isEmpty());
+        regions.iterator(KeySpan.ALL)
+                .forEachRemaining(region -> sink.add(region, regions.reported(region)));
     }
 }

@@ -376,21 +376,10 @@ public final class OutageCheck extends RegionSink {
             boolean stops = stops(peers, i) && peers.state(i) != Availability.DOWN;
             text.add(
                     Long.toUnsignedString(peer.storeId())
-                            + (stops ? " to stop" : " " + text(peers, i))
+                            + (stops ? " to stop" : " " + peers.text(i))
                             + (kind.isEmpty() ? "" : " (" + kind + ")"));
         }
         return text.toString();
-    }
-
-    private static String text(Configuration peers, int index) {
-        return switch (peers.state(index)) {
-            case UP -> "up";
-            case CUT_OFF -> "cut off";
-            case PEER_DOWN -> "peer down";
-            case PEER_PENDING -> "peer pending";
-            case DOWN, LATE, UNKNOWN, MAINTENANCE, FULL, CATCHING_UP ->
-                    peers.store(index).assessment().voteObstacle().text();
-        };
     }
 
     private Tally tally(Cause cause) {

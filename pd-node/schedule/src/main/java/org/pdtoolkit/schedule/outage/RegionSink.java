@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.outage;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionReader;
 
 /**
  * A check that takes all regions, one at a time in key order, and detects the holes between them.
@@ -28,6 +29,14 @@ public abstract class RegionSink {
         reached = region.endKey().isEmpty() ? null : region.endKey();
         regions++;
         onRegion(region, reported);
+    }
+
+    /** Adds all regions of a snapshot in memory order, which is faster than key order. */
+    final void addInAnyOrder(RegionReader all) {
+        all.holes().forEach(this::onHole);
+        all.each(region -> onRegion(region, all.reported(region)));
+        regions += all.size();
+        reached = null;
     }
 
     /** Ends the scan and returns the number of regions. */

@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.outage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,6 +26,10 @@ public final class ToleranceCheck extends RegionSink {
 
     private final ClusterFacts facts;
     private final List<Level> levels = new ArrayList<>();
+
+    /** The domain of each store at each level. */
+    private final Map<StoreHealth, Domain[]> domainsOfStore = new IdentityHashMap<>();
+
     private long checked;
     private long unavailable;
     private long unreported;
@@ -38,6 +43,13 @@ public final class ToleranceCheck extends RegionSink {
     public ToleranceCheck(ClusterFacts facts, List<String> locationLabels) {
         this.facts = facts;
         FailureDomains.of(facts.stores(), locationLabels).forEach(d -> levels.add(new Level(d)));
+        for (StoreHealth store : facts.stores()) {
+            domainsOfStore.put(
+                    store,
+                    levels.stream()
+                            .map(level -> level.byStore.get(store.id()))
+                            .toArray(Domain[]::new));
+        }
     }
 
     /** Returns the result. Call this after the last region. */
@@ -66,11 +78,23 @@ public final class ToleranceCheck extends RegionSink {
             unreported++;
         } else {
             checked++;
-            for (Level level : levels) {
-                for (Configuration peers : all) {
-                    level.add(peers, peers == current);
-                }
+            for (Configuration peers : all) {
+                add(peers, peers == current);
             }
+        }
+    }
+
+    private void add(Configuration peers, boolean current) {
+        Domain[][] byPeer = new Domain[peers.size()][];
+        for (int i = 0; i < byPeer.length; i++) {
+            byPeer[i] = peers.votes(i) ? domainsOfStore.get(peers.store(i)) : null;
+        }
+        Domain[] of = new Domain[byPeer.length];
+        for (int level = 0; level < levels.size(); level++) {
+            for (int i = 0; i < of.length; i++) {
+                of[i] = byPeer[i] == null ? null : byPeer[i][level];
+            }
+            levels.get(level).add(peers, of, current);
         }
     }
 
@@ -88,17 +112,14 @@ public final class ToleranceCheck extends RegionSink {
             }
         }
 
-        void add(Configuration peers, boolean current) {
-            Domain[] of = new Domain[peers.size()];
-            for (int i = 0; i < of.length; i++) {
-                of[i] = peers.votes(i) ? byStore.get(peers.store(i).id()) : null;
-            }
+        /** Counts a region. {@code of} has the domain of each peer; null for a learner. */
+        void add(Configuration peers, Domain[] of, boolean current) {
             for (int first = 0; first < of.length; first++) {
                 Domain lost = of[first];
                 if (lost == null || lost.countedAt == checked) {
                     continue;
                 }
-                if (!peers.survives(i -> of[i] == lost)) {
+                if (!survives(peers, of, lost, lost)) {
                     survives = 0;
                     lost.countedAt = checked;
                     lost.regions++;
@@ -106,11 +127,24 @@ public final class ToleranceCheck extends RegionSink {
                 }
                 for (int second = first + 1; survives > 1 && second < of.length; second++) {
                     Domain also = of[second];
-                    if (also != null && !peers.survives(i -> of[i] == lost || of[i] == also)) {
+                    if (also != null && !survives(peers, of, lost, also)) {
                         survives = 1;
                     }
                 }
             }
+        }
+
+        private static boolean survives(
+                Configuration peers, Domain[] of, Domain one, Domain other) {
+            if (!peers.onlyHealthyVoters()) {
+                return peers.survives(i -> of[i] == one || of[i] == other);
+            }
+            // Counting is several times faster, which matters with millions of regions.
+            int lost = 0;
+            for (Domain domain : of) {
+                lost += domain == one || domain == other ? 1 : 0;
+            }
+            return 2 * lost < of.length;
         }
 
         /** Returns whether a healthy region would survive the loss of a peer but not its domain. */

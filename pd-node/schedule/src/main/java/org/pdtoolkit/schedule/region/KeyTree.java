@@ -151,6 +151,15 @@ final class KeyTree {
         return node.place(left);
     }
 
+    /** Returns the entry with the highest key, or null if the tree is empty. */
+    RegionStart last() {
+        Node node = root;
+        while (node != null && !node.leaf) {
+            node = node.child(node.count - 1);
+        }
+        return node == null ? null : node.place(node.count - 1);
+    }
+
     /** Returns the ids of {@code count} entries from a position on. The positions must exist. */
     long[] ids(int from, int count) {
         long[] ids = new long[count];
@@ -248,7 +257,10 @@ final class KeyTree {
         if (place.start().compareTo(node.low) < 0) {
             node.low = place.start();
         }
-        int at = node.floor(place.start());
+        // Stored regions are loaded in key order, so try the last slot first.
+        int last = node.count - 1;
+        boolean appends = last >= 0 && node.keyOf(node.slots[last]).compareTo(place.start()) <= 0;
+        int at = appends ? last : node.floor(place.start());
         if (node.leaf) {
             if (at >= 0 && node.place(at).start().equals(place.start())) {
                 node.slots[at] = place;

@@ -54,8 +54,8 @@ public final class Region {
 
     private Region(Builder from) {
         id = from.id;
-        version = from.epoch.version();
-        confVer = from.epoch.confVer();
+        version = from.version;
+        confVer = from.confVer;
         term = from.term;
         rest = from.rest;
         start = from.span.start();
@@ -119,6 +119,10 @@ public final class Region {
 
     public Epoch epoch() {
         return new Epoch(version, confVer);
+    }
+
+    public boolean sameEpoch(Region other) {
+        return version == other.version && confVer == other.confVer;
     }
 
     public List<Peer> peers() {
@@ -223,7 +227,7 @@ public final class Region {
      */
     boolean sameButForLoad(Region other) {
         return sameKeys(other)
-                && epoch().equals(other.epoch())
+                && sameEpoch(other)
                 && rest().equals(other.rest())
                 && peers.equals(other.peers)
                 && sameLeader(other)
@@ -233,6 +237,9 @@ public final class Region {
 
     /** Returns whether the same peers are down and pending, ignoring the down time. */
     private boolean sameUnhealthyPeers(Region other) {
+        if (healthy() && other.healthy()) {
+            return true;
+        }
         return samePeerIds(pendingPeers, other.pendingPeers)
                 && downPeers.size() == other.downPeers.size()
                 && downPeers.stream().allMatch(down -> other.down(down.peer().id()) != null);
@@ -305,8 +312,8 @@ public final class Region {
         Builder builder = new Builder(id).span(span()).epoch(epoch()).peers(peers).leader(leader);
         builder.term = term;
         builder.rest = rest;
-        builder.downPeers.addAll(downPeers);
-        builder.pendingPeers.addAll(pendingPeers);
+        builder.downPeers = downPeers;
+        builder.pendingPeers = pendingPeers;
         builder.flow = flow;
         builder.details = details;
         builder.reportedIn = reportedIn;
@@ -321,13 +328,14 @@ public final class Region {
     public static final class Builder {
         private final long id;
         private KeySpan span = KeySpan.ALL;
-        private Epoch epoch = new Epoch(1, 1);
+        private long version = 1;
+        private long confVer = 1;
         private List<Peer> peers = List.of();
         private Peer leader;
         private long term;
         private Bytes rest = Bytes.EMPTY;
-        private final List<DownPeer> downPeers = new ArrayList<>(0);
-        private final List<Peer> pendingPeers = new ArrayList<>(0);
+        private List<DownPeer> downPeers = List.of();
+        private List<Peer> pendingPeers = List.of();
         private RegionFlow flow = RegionFlow.NONE;
         private RegionDetails details = RegionDetails.NONE;
         private int reportedIn = NEVER;
@@ -342,7 +350,12 @@ public final class Region {
         }
 
         public Builder epoch(Epoch value) {
-            epoch = Objects.requireNonNull(value, "epoch");
+            return epoch(value.version(), value.confVer());
+        }
+
+        public Builder epoch(long newVersion, long newConfVer) {
+            version = newVersion;
+            confVer = newConfVer;
             return this;
         }
 
@@ -367,13 +380,20 @@ public final class Region {
         }
 
         public Builder down(Peer peer, long seconds) {
-            downPeers.add(new DownPeer(peer, seconds));
+            downPeers = with(downPeers, new DownPeer(peer, seconds));
             return this;
         }
 
         public Builder pending(Peer peer) {
-            pendingPeers.add(peer);
+            pendingPeers = with(pendingPeers, peer);
             return this;
+        }
+
+        /** Returns a longer copy. Nearly all heartbeats leave both lists empty. */
+        private static <T> List<T> with(List<T> list, T element) {
+            List<T> longer = new ArrayList<>(list);
+            longer.add(element);
+            return longer;
         }
 
         public Builder details(RegionDetails value) {

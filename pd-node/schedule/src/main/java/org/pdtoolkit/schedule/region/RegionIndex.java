@@ -15,6 +15,8 @@ import org.pdtoolkit.bytes.Bytes;
  * <p>Not thread-safe; use only on the "regions" thread. Other threads read {@link #snapshot()}.
  */
 public final class RegionIndex extends Regions {
+    private static final int SIZE_SAMPLE = 4_096;
+
     private final Map<Long, StoreRegions> byStore = new HashMap<>();
     private long sizeMib;
     private int reported;
@@ -146,8 +148,12 @@ public final class RegionIndex extends Regions {
             overlapped = overlapped.stream().filter(other -> other != known).toList();
         }
         overlapped.forEach(this::forget);
-        Region previous = previous(region);
-        Region next = next(region);
+        boolean appended = isBeyondLast(region);
+        Region previous = appended ? last() : previous(region);
+        previous =
+                previous != null && previous.endKey().equals(region.startKey()) ? previous : null;
+        Region next = appended ? null : next(region);
+        joints += (previous == null ? 0 : 1) + (next == null ? 0 : 1);
         region.shareKeys(
                 previous == null ? null : previous.endKey(), next == null ? null : next.startKey());
         RegionStart place = new RegionStart(region.startKey(), region.id());
@@ -186,10 +192,17 @@ public final class RegionIndex extends Regions {
         return changed;
     }
 
+    /** Returns whether the region follows all cached ones, as each does while they are loaded. */
+    private boolean isBeyondLast(Region region) {
+        Region last = last();
+        return last == null
+                || (!last.endKey().isEmpty() && last.endKey().compareTo(region.startKey()) <= 0);
+    }
+
     private List<Region> overlaps(Region region) {
         KeySpan keys = region.span();
         if (!keys.equals(overlapKeys)) {
-            overlaps = scan(keys, 0);
+            overlaps = isBeyondLast(region) ? List.of() : scan(keys, 0);
             overlapKeys = keys;
         }
         return overlaps;
@@ -206,6 +219,7 @@ public final class RegionIndex extends Regions {
     }
 
     private void forget(Region region) {
+        joints -= (previous(region) == null ? 0 : 1) + (next(region) == null ? 0 : 1);
         leaveStores(region);
         byStart.remove(region.startKey());
         byId.remove(region.id());
@@ -275,6 +289,18 @@ public final class RegionIndex extends Regions {
         return sizeMib;
     }
 
+    /** Returns the size of the regions that overlap a span; of many, an estimate from a sample. */
+    public long estimatedSizeMib(KeySpan span) {
+        int from = first(byStart, span);
+        int count = count(span);
+        int sampled = Math.min(count, SIZE_SAMPLE);
+        long sum = 0;
+        for (int i = 0; i < sampled; i++) {
+            sum += get(byStart, from + (int) ((long) i * count / sampled)).flow().sizeMib();
+        }
+        return sampled == count ? sum : Math.round((double) sum * count / sampled);
+    }
+
     /**
      * Marks all cached regions as not yet having sent a heartbeat. Call this when this member
      * becomes PD leader. The cost does not depend on the number of regions.
@@ -299,6 +325,7 @@ public final class RegionIndex extends Regions {
     public RegionReader snapshot() {
         Regions snapshot = new Regions(byId.copy(), byStart.copy(), leadership);
         snapshot.bucketsEnabled = bucketsEnabled;
+        snapshot.joints = joints;
         return snapshot;
     }
 }

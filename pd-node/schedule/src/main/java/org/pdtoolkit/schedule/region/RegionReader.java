@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule.region;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
@@ -56,6 +57,15 @@ public interface RegionReader {
     /** Returns the key ranges that no region covers, in key order. */
     List<KeySpan> holes();
 
+    /** Returns whether there are no {@link #holes}, in constant time. */
+    boolean coversAllKeys();
+
+    /**
+     * Iterates over the regions that overlap {@code span}, in key order. They must not change
+     * meanwhile.
+     */
+    Iterator<Region> iterator(KeySpan span);
+
     int size();
 
     /** Visits all regions, in an order that depends only on their ids. */
@@ -65,13 +75,15 @@ public interface RegionReader {
     default List<Region> largest(ToLongFunction<Region> measure, int limit) {
         Comparator<Region> rising =
                 Comparator.comparingLong(measure)
-                        .thenComparing(Region::id, (a, b) -> Long.compareUnsigned(b, a));
+                        .thenComparing((a, b) -> Long.compareUnsigned(b.id(), a.id()));
         PriorityQueue<Region> best = new PriorityQueue<>(rising);
         each(
                 region -> {
-                    best.add(region);
-                    if (best.size() > limit) {
+                    if (best.size() < limit) {
+                        best.add(region);
+                    } else if (limit > 0 && rising.compare(region, best.peek()) > 0) {
                         best.remove();
+                        best.add(region);
                     }
                 });
         List<Region> sorted = new ArrayList<>(best);

@@ -1,6 +1,8 @@
 package org.pdtoolkit.schedule.region;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
@@ -19,6 +21,9 @@ class Regions implements RegionReader {
     int leadership;
 
     boolean bucketsEnabled;
+
+    /** The number of regions that start where the previous one ends. */
+    int joints;
 
     Regions() {
         this(new IdMap(), new KeyTree(), 1);
@@ -101,11 +106,28 @@ class Regions implements RegionReader {
         return Math.max(0, end(byStart, span) - first(byStart, span));
     }
 
+    /** Returns the region with the highest keys, or null if there is none. */
+    final Region last() {
+        RegionStart place = byStart.last();
+        return place == null ? null : byId.get(place.id());
+    }
+
+    @Override
+    public boolean coversAllKeys() {
+        return joints == size() - 1
+                && byStart.get(0).start().isEmpty()
+                && last().endKey().isEmpty();
+    }
+
     @Override
     public List<KeySpan> holes() {
+        if (coversAllKeys()) {
+            return List.of();
+        }
         List<KeySpan> holes = new ArrayList<>();
         Bytes reached = Bytes.EMPTY;
-        for (Region region : scan(KeySpan.ALL, 0)) {
+        for (Iterator<Region> all = iterator(KeySpan.ALL); all.hasNext(); ) {
+            Region region = all.next();
             if (!region.startKey().equals(reached)) {
                 holes.add(new KeySpan(reached, region.startKey()));
             }
@@ -115,6 +137,32 @@ class Regions implements RegionReader {
             holes.add(new KeySpan(reached, Bytes.EMPTY));
         }
         return holes;
+    }
+
+    @Override
+    public Iterator<Region> iterator(KeySpan span) {
+        int until = end(byStart, span);
+        return new Iterator<>() {
+            private int position = first(byStart, span);
+            private Iterator<Region> batch = Collections.emptyIterator();
+
+            @Override
+            public boolean hasNext() {
+                return batch.hasNext() || position < until;
+            }
+
+            @Override
+            public Region next() {
+                if (!batch.hasNext() && position < until) {
+                    int count = Math.min(LOOKUP_BATCH, until - position);
+                    List<Region> found = new ArrayList<>(count);
+                    byId.getAll(byStart.ids(position, count), found);
+                    position += count;
+                    batch = found.iterator();
+                }
+                return batch.next();
+            }
+        };
     }
 
     @Override

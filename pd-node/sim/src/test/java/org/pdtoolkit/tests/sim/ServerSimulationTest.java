@@ -73,6 +73,14 @@ class ServerSimulationTest {
         runSeeds(SEEDS);
     }
 
+    @Test
+    @Tag("slow")
+    void storedRegionsNeverReplaceSyncedOnes() {
+        SeedRunner races = new SeedRunner(ServerSimulationTest.class, RegionLoadSimulation::new);
+        races.runAll(1, FEW_SEEDS);
+        races.requireReached(List.of(RegionLoadSimulation.RACE), 1);
+    }
+
     /** Runs the first {@code count} seeds, or only the one that {@code -Dsim.seed} names. */
     private void runSeeds(int count) {
         Long one = Long.getLong("sim.seed");

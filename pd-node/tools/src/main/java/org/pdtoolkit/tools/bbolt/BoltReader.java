@@ -241,7 +241,7 @@ public final class BoltReader {
                                 + " has a value of "
                                 + length
                                 + " bytes, which needs a heap of eight times that size: set"
-                                + " PD_NODE_JAVA_OPTS='-Xmx...'");
+                                + " PD_NODE_HEAP");
             }
             return read(page.id() * meta.pageBytes() + offset, (int) length);
         }

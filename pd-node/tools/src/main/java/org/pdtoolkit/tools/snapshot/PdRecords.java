@@ -53,6 +53,7 @@ final class PdRecords {
                         keys.dcLocations(),
                         keys.localTso(),
                         keys.elections(),
+                        keys.of(KeyPath.NAMED_PRIORITIES),
                         keys.recordFence(),
                         keys.journal())
                 .map(keys::path)

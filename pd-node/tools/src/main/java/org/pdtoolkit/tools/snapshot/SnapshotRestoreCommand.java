@@ -206,7 +206,7 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             warnings.add(
                     "the data may exceed the node's quota, which depends on its heap. If the node"
                             + " raises the NOSPACE alarm, set a larger heap with"
-                            + " PD_NODE_JAVA_OPTS='-Xmx...'");
+                            + " PD_NODE_HEAP");
         }
         warnings.forEach(warning -> streams().err().println("warning: " + warning));
         printResult(group, snapshot, recovery);

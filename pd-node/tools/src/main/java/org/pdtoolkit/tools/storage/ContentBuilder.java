@@ -106,7 +106,7 @@ final class ContentBuilder implements ContentSink {
                             + " half of the heap of "
                             + ByteSize.formatRounded(heap)
                             + "; nothing was written. Use the h2 backend, or set a larger heap with"
-                            + " PD_NODE_JAVA_OPTS='-Xmx...'");
+                            + " PD_NODE_HEAP");
         }
     }
 

@@ -48,8 +48,8 @@ public class CommandManPage {
     final void environmentAndExit(Set<ExitCode> codes) {
         line(".SH ENVIRONMENT");
         item(
-                "\\fBPD_NODE_JAVA_OPTS\\fR",
-                "JVM heap and garbage collector flags, as for \\fBpd-node\\fR(8).");
+                "\\fBPD_NODE_HEAP\\fR, \\fBPD_NODE_JAVA_OPTS\\fR",
+                "The heap size, and further JVM flags, as for \\fBpd-node\\fR(8).");
         line(".SH EXIT STATUS");
         for (ExitCode code : codes) {
             item("\\fB" + code.number() + "\\fR", escape(code.meaning()));

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pdtoolkit.cluster.region.RegionMessages;
 import org.pdtoolkit.cluster.region.RegionResponses;
+import org.pdtoolkit.net.port.ClientMemory;
 import org.pdtoolkit.net.port.LoopTurn;
 import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.pdapi.grpc.Access;
@@ -186,8 +187,10 @@ public final class RegionCalls implements PdCalls {
                 request,
                 isShort(regions, List.of(span), limit),
                 () ->
-                        RegionResponses.scan(
-                                checks.header(), verified(regions.scan(span, limit), leader)));
+                        encode(
+                                verified(regions.scan(span, limit), leader),
+                                found -> RegionResponses.scan(checks.header(), found),
+                                2));
     }
 
     private CompletableFuture<byte[]> batchScan(BatchScanRegionsRequest request) {
@@ -199,10 +202,37 @@ public final class RegionCalls implements PdCalls {
                 request,
                 isShort(regions, spans, request.getLimit()),
                 () ->
-                        RegionResponses.batchScan(
-                                checks.header(),
+                        encode(
                                 verified(BatchScan.run(regions, spans, request), leader),
-                                buckets));
+                                found -> RegionResponses.batchScan(checks.header(), found, buckets),
+                                1));
+    }
+
+    /**
+     * Encodes a response, unless the heap has no room for it.
+     *
+     * @param copies how often the response has each region
+     */
+    private static byte[] encode(
+            List<Region> regions, Function<List<Region>, byte[]> encoder, int copies) {
+        if (regions.size() <= SHORT_SCAN_REGIONS) {
+            return encoder.apply(regions);
+        }
+        ClientMemory.Reservation memory = ClientMemory.SCANS.account("a region scan").reservation();
+        try {
+            // The encoder's buffer is copied once.
+            if (!memory.add(2 * copies * RegionResponses.expectedSize(regions))) {
+                throw Status.RESOURCE_EXHAUSTED
+                        .withDescription(
+                                "no memory for a scan of "
+                                        + regions.size()
+                                        + " regions; pass a limit, or raise PD_NODE_HEAP")
+                        .asRuntimeException();
+            }
+            return encoder.apply(regions);
+        } finally {
+            memory.close();
+        }
     }
 
     /** Returns the result of a scan. Only the leader may report that there is no region. */

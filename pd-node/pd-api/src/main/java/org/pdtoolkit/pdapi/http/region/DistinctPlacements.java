@@ -1,9 +1,13 @@
 package org.pdtoolkit.pdapi.http.region;
 
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.LongPredicate;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.schedule.region.Peer;
@@ -17,7 +21,7 @@ import org.pdtoolkit.schedule.region.RegionReader;
  * query.
  */
 final class DistinctPlacements {
-    private record Position(long storeId, PeerRole role) {}
+    private record Position(long storeId, PeerRole role, boolean witness) {}
 
     /** The regions with one placement, represented by the one with the lowest id. */
     private record Group(Region first, long count) {
@@ -29,13 +33,23 @@ final class DistinctPlacements {
 
     private DistinctPlacements() {}
 
-    /** Returns one region for each placement, with the size of its group as same_placement. */
-    static HttpReply reply(RegionReader regions, long store) {
+    /**
+     * Returns one region for each placement, with the size of its group as same_placement.
+     *
+     * @param stores selects the regions with a peer on any of them
+     * @param coarse whether all other stores count as the same, which makes far fewer groups
+     */
+    static HttpReply reply(RegionReader regions, Set<Long> stores, boolean coarse) {
+        long[] ids = stores.stream().mapToLong(id -> id).sorted().toArray();
+        LongPredicate listed = id -> Arrays.binarySearch(ids, id) >= 0;
         Map<List<Position>, Group> groups = new HashMap<>();
         regions.each(
                 region -> {
-                    if (region.peerOn(store) != null) {
-                        groups.merge(placement(region), new Group(region, 1), Group::merge);
+                    if (hasPeer(region, listed)) {
+                        groups.merge(
+                                placement(region, coarse ? listed : id -> true),
+                                new Group(region, 1),
+                                Group::merge);
                     }
                 });
         List<Group> sorted =
@@ -47,6 +61,9 @@ final class DistinctPlacements {
                         json -> {
                             json.writeStartObject();
                             json.writeNumberField("count", sorted.size());
+                            if (coarse) {
+                                json.writeNumberField("stores", ids.length);
+                            }
                             json.writeArrayFieldStart("regions");
                             for (Group group : sorted) {
                                 json.writeStartObject();
@@ -61,10 +78,25 @@ final class DistinctPlacements {
         return HttpReply.of(200, "application/octet-stream", body);
     }
 
-    private static List<Position> placement(Region region) {
-        return region.peers().stream()
-                .sorted(Comparator.comparingLong(Peer::storeId))
-                .map(peer -> new Position(peer.storeId(), peer.role()))
-                .toList();
+    private static boolean hasPeer(Region region, LongPredicate stores) {
+        for (Peer peer : region.peers()) {
+            if (stores.test(peer.storeId())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static List<Position> placement(Region region, LongPredicate distinguished) {
+        List<Position> positions = new ArrayList<>(region.peers().size());
+        for (Peer peer : region.peers()) {
+            positions.add(
+                    new Position(
+                            distinguished.test(peer.storeId()) ? peer.storeId() : 0,
+                            peer.role(),
+                            peer.witness()));
+        }
+        positions.sort((one, other) -> Long.compare(one.storeId(), other.storeId()));
+        return positions;
     }
 }

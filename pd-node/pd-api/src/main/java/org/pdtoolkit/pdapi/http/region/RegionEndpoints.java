@@ -3,10 +3,12 @@ package org.pdtoolkit.pdapi.http.region;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -72,7 +74,7 @@ public final class RegionEndpoints implements HttpEndpoints {
         ClusterRoutes routes = new ClusterRoutes(router, known);
         routes.add("GET", "/region/id/{id}", this::byId)
                 .add("GET", "/region/key/{%key}", this::byKey)
-                .add("GET", "/regions", (call, v) -> done(all()))
+                .add("GET", "/regions", (call, v) -> done(all(KeySpan.ALL)))
                 .add("GET", "/regions/key", this::scan)
                 .add("GET", "/regions/count", this::count)
                 .add("GET", "/regions/store/{id}", this::ofStore)
@@ -110,8 +112,8 @@ public final class RegionEndpoints implements HttpEndpoints {
         return CompletableFuture.completedFuture(reply);
     }
 
-    private HttpReply all() {
-        return RegionListPublisher.all(cluster.regions(), readers.executor());
+    private HttpReply all(KeySpan span) {
+        return RegionListPublisher.all(cluster.regions(), span, readers.executor());
     }
 
     private HttpReply listReply(List<Region> regions) {
@@ -191,7 +193,8 @@ public final class RegionEndpoints implements HttpEndpoints {
                 new KeySpan(
                         key(call, RawQuery.first(call, "key")),
                         key(call, RawQuery.first(call, "end_key")));
-        return done(listReply(cluster.regions().scan(span, limit(call, LIMIT))));
+        int limit = limit(call, LIMIT);
+        return done(limit <= 0 ? all(span) : listReply(cluster.regions().scan(span, limit)));
     }
 
     private CompletionStage<HttpReply> count(HttpCall call, List<String> variables) {
@@ -205,7 +208,10 @@ public final class RegionEndpoints implements HttpEndpoints {
         long store = GoNumbers.parseLong(variables.get(0));
         if (Query.has(call, "distinct")) {
             RegionReader all = cluster.regions();
-            return readers.submit(() -> DistinctPlacements.reply(all, store));
+            Set<Long> stores = new HashSet<>(Set.of(store));
+            Query.values(call, "also").forEach(id -> stores.add(GoNumbers.parseId(id)));
+            return readers.submit(
+                    () -> DistinctPlacements.reply(all, stores, Query.has(call, "also")));
         }
         String part = Query.first(call, "type");
         Predicate<Region> wanted =
@@ -251,13 +257,17 @@ public final class RegionEndpoints implements HttpEndpoints {
         }
         int limit = limit(call, LIMIT);
         RegionReader regions = cluster.regions();
+        return readers.submit(() -> listReply(ofKeyspace(regions, id, limit)));
+    }
+
+    private static List<Region> ofKeyspace(RegionReader regions, long id, int limit) {
         List<Region> found = new ArrayList<>();
         for (KeySpan span : KeyspaceDirectory.spans(id)) {
             if (limit <= 0 || found.size() < limit) {
                 found.addAll(regions.scan(span, limit <= 0 ? 0 : limit - found.size()));
             }
         }
-        return done(listReply(found));
+        return found;
     }
 
     private static boolean leads(Region region, long store) {
@@ -271,14 +281,15 @@ public final class RegionEndpoints implements HttpEndpoints {
 
     /** Returns the matching regions in key order. */
     static List<Region> matching(RegionReader regions, Predicate<Region> wanted) {
-        TreeMap<Bytes, Region> found = new TreeMap<>();
+        List<Region> found = new ArrayList<>();
         regions.each(
                 region -> {
                     if (wanted.test(region)) {
-                        found.put(region.startKey(), region);
+                        found.add(region);
                     }
                 });
-        return List.copyOf(found.values());
+        found.sort(Comparator.comparing(Region::startKey));
+        return found;
     }
 
     private CompletionStage<HttpReply> siblings(HttpCall call, List<String> variables) {
@@ -289,16 +300,18 @@ public final class RegionEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> holes(HttpCall call, List<String> variables) {
-        return done(
-                HttpResponses.tree(
-                        200,
-                        cluster.regions().holes().stream()
-                                .map(
-                                        span ->
-                                                List.of(
-                                                        RegionJson.key(span.start()),
-                                                        RegionJson.key(span.end())))
-                                .toList()));
+        RegionReader regions = cluster.regions();
+        return readers.submit(
+                () ->
+                        HttpResponses.tree(
+                                200,
+                                regions.holes().stream()
+                                        .map(
+                                                span ->
+                                                        List.of(
+                                                                RegionJson.key(span.start()),
+                                                                RegionJson.key(span.end())))
+                                        .toList()));
     }
 
     private HttpEndpoint largest(ToLongFunction<Region> measure) {

@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.concurrent.Executor;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -35,15 +33,15 @@ final class RegionListPublisher {
         return reply(regions.size(), regions.iterator(), writers);
     }
 
-    /** Returns a response with all regions in key order. */
-    static HttpReply all(RegionReader regions, Executor writers) {
-        return reply(regions.size(), new SnapshotIterator(regions, KeySpan.ALL), writers);
+    /** Returns a response with all regions of a span, in key order. */
+    static HttpReply all(RegionReader regions, KeySpan span, Executor writers) {
+        return reply(regions.count(span), regions.iterator(span), writers);
     }
 
     /** Returns a response with the totals of the regions in a span, by key prefix. */
     static HttpReply runs(RegionReader regions, KeySpan span, int prefixBytes, Executor writers) {
         Iterator<RegionRun> runs =
-                RegionRun.all(new SnapshotIterator(regions, span), regions::reported, prefixBytes);
+                RegionRun.all(regions.iterator(span), regions::reported, prefixBytes);
         return HttpReply.streamed(
                 200,
                 FIELDS,
@@ -69,43 +67,5 @@ final class RegionListPublisher {
         String head = "{\"count\":" + count + ",\"regions\":[";
         return HttpReply.streamed(
                 200, FIELDS, new JsonListPublisher<>(head, regions, RegionJson::write, writers));
-    }
-
-    /** Iterates over a snapshot in batches, without copying all regions into a list. */
-    private static final class SnapshotIterator implements Iterator<Region> {
-        private final RegionReader regions;
-        private final KeySpan keys;
-        private Iterator<Region> some;
-        private Bytes reached = Bytes.EMPTY;
-        private boolean atEnd;
-
-        SnapshotIterator(RegionReader regions, KeySpan keys) {
-            this.regions = regions;
-            this.keys = keys;
-            next(keys);
-        }
-
-        private void next(KeySpan span) {
-            List<Region> found = regions.scan(span, JsonListPublisher.CHUNK_ELEMENTS);
-            some = found.iterator();
-            reached = found.isEmpty() ? Bytes.EMPTY : found.get(found.size() - 1).endKey();
-            atEnd = reached.isEmpty() || !keys.contains(reached);
-        }
-
-        @Override
-        public boolean hasNext() {
-            if (!some.hasNext() && !atEnd) {
-                next(new KeySpan(reached, keys.end()));
-            }
-            return some.hasNext();
-        }
-
-        @Override
-        public Region next() {
-            if (!hasNext()) {
-                throw new NoSuchElementException();
-            }
-            return some.next();
-        }
     }
 }
