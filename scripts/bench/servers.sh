@@ -8,12 +8,17 @@ ready_seconds=60 stop_seconds=20
 theirs_flags=()
 declare -A pid_of=() port_of=()
 
-# Builds pd-node, starts each system without data, and waits until they serve. They stop with the script.
-start_servers() {
-    local port system
+require_free_ports() {
+    local port
     for ((port = base_port; port < base_port + 20; port++)); do
         ! port_is_taken "$port" || fail 1 "bench: port $port is in use; choose another --base-port"
     done
+}
+
+# Builds pd-node, starts each system without data, and waits until they serve. They stop with the script.
+start_servers() {
+    local system
+    require_free_ports
     build_node
     rm -rf "$dir/ours" "$dir/theirs"
     trap stop_servers EXIT

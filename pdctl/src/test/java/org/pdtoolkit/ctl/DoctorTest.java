@@ -204,6 +204,11 @@ class DoctorTest {
             case "small heap" ->
                     metrics("pd_region_cache_regions 1000000\npd_region_cache_capacity 1.2E6\n");
             case "swap" -> metrics("process_swap_bytes 4096\n");
+            case "pauses" ->
+                    metrics(
+                            "jvm_gc_pause_seconds_bucket{le=\"0.25\"} 90\n"
+                                    + "jvm_gc_pause_seconds_bucket{le=\"0.5\"} 100\n"
+                                    + "jvm_gc_pause_seconds_count 100\n");
             case "alarm" ->
                     responses.put(
                             "/health?serializable=true",
@@ -270,6 +275,7 @@ class DoctorTest {
             blocked disk     | disk failed                     | above the largest
             plaintext        | certificates warning            | in plaintext
             full quota       | quota warning                   | uses 90%
+            pauses           | pauses warning                  | over 250 ms
             swap             | swap warning                    | pd1 (4.0 KiB)
             small heap       | heap warning                    | PD_NODE_HEAP=2048MiB
             zone silent      | stores failed, replicas warning | look for a common cause

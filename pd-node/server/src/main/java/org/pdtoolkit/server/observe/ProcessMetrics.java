@@ -113,6 +113,10 @@ public final class ProcessMetrics {
                 "jvm_threads_current",
                 "Current number of JVM threads, including daemon threads.",
                 () -> ManagementFactory.getThreadMXBean().getThreadCount());
+        metrics.histogram(
+                "jvm_gc_pause_seconds",
+                "Pauses in which the garbage collector stopped all threads.",
+                GcPauses.HISTOGRAM);
         for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
             metrics.summary(
                     "jvm_gc_collection_seconds",

@@ -28,6 +28,7 @@ import org.pdtoolkit.placement.PlacementEvent.WindowNotSaved;
 import org.pdtoolkit.placement.PlacementEvent.WindowSaved;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.StepDownReason;
+import org.pdtoolkit.tests.support.Await;
 
 /** Tests the metrics that PD's alerts for leader changes and clock problems use. */
 class PlacementMetricsTest {
@@ -135,6 +136,11 @@ class PlacementMetricsTest {
         ProcessMetrics.register(metrics);
         String scraped = metrics.scrape();
         assertTrue(scraped.contains("# TYPE jvm_gc_collection_seconds summary\n"), scraped);
+        System.gc();
+        Await.until(
+                "a recorded pause",
+                () -> !metrics.scrape().contains("jvm_gc_pause_seconds_count 0\n"));
+        assertTrue(scraped.contains("# TYPE jvm_gc_pause_seconds histogram\n"), scraped);
         assertTrue(scraped.contains("\njvm_gc_collection_seconds_count{gc="), scraped);
         assertTrue(scraped.contains("\njvm_gc_collection_seconds_sum{gc="), scraped);
     }

@@ -1,15 +1,15 @@
 package org.pdtoolkit.tests.bench;
 
+import static org.pdtoolkit.tests.bench.ProcessUsage.cpu;
+import static org.pdtoolkit.tests.bench.ProcessUsage.residentMib;
+
 import io.grpc.Channel;
 import io.grpc.StatusException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +25,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.pdtoolkit.tests.bench.report.Samples;
 import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tools.training.LoadConnection;
@@ -232,16 +231,6 @@ public final class LoadBench {
         return count;
     }
 
-    private static long residentMib(ProcessHandle process) {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/" + process.pid() + "/status"))) {
-            return lines.filter(line -> line.startsWith("VmRSS:"))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) >> 10)
-                    .sum();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     private long listRegions(int port, long deadlineNanos) throws IOException {
         URI uri = URI.create("http://127.0.0.1:" + port + "/pd/api/v1/regions");
         long count = 0;
@@ -282,10 +271,6 @@ public final class LoadBench {
                 (System.nanoTime() - start) / 1e9,
                 cpu(server.process()) - serverCpu,
                 cpu(ProcessHandle.current()) - ownCpu);
-    }
-
-    private static double cpu(ProcessHandle process) {
-        return process.info().totalCpuDuration().orElseThrow().toNanos() / 1e9;
     }
 
     private void report(String load, String cell, List<List<Run>> runs) {

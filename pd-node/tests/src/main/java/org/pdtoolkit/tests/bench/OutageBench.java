@@ -1,6 +1,7 @@
 package org.pdtoolkit.tests.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.pdtoolkit.tests.bench.RegionLoader.STORE_HEARTBEAT_MILLIS;
 import static org.pdtoolkit.tests.bench.Timing.millisSince;
 import static org.pdtoolkit.tests.bench.Timing.quantile;
 import static org.pdtoolkit.tests.bench.Timing.sleep;
@@ -9,8 +10,7 @@ import io.grpc.Channel;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,7 +43,6 @@ public final class OutageBench {
     private static final int FIRST_SERVER_ARGUMENT = 5;
     private static final int TABLES_PER_DATABASE = 1_000;
     private static final long TICK_MILLIS = 10;
-    private static final long STORE_HEARTBEAT_MILLIS = 10_000;
 
     /** 1,000 a second: a million regions of which most hibernate. */
     private static final int REGION_HEARTBEATS_PER_TICK = 10;
@@ -58,7 +57,7 @@ public final class OutageBench {
     private final String pdctl;
     private final String name;
     private final String url;
-    private long peakKib;
+    private long peakMib;
 
     private OutageBench(String pdctl, String server) {
         this.pdctl = pdctl;
@@ -148,7 +147,7 @@ public final class OutageBench {
     private void measure(String what, int rounds, Callable<Void> action) throws Exception {
         tsoMillis.clear();
         heartbeatMillis.clear();
-        peakKib = 0;
+        peakMib = 0;
         List<Double> seconds = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
             long start = System.nanoTime();
@@ -161,7 +160,7 @@ public final class OutageBench {
                 name,
                 what,
                 quantile(seconds, 0.5),
-                peakKib >> 10,
+                peakMib,
                 latency(tsoMillis),
                 latency(heartbeatMillis));
         json.add(
@@ -170,7 +169,7 @@ public final class OutageBench {
                         "\"%s\":{\"seconds\":%.2f,\"rss_mib\":%d,\"tso_p99_ms\":%.1f}",
                         what,
                         quantile(seconds, 0.5),
-                        peakKib >> 10,
+                        peakMib,
                         quantile(tsoMillis, 0.99)));
     }
 
@@ -183,13 +182,8 @@ public final class OutageBench {
                 threads.submit(() -> new String(process.getInputStream().readAllBytes(), UTF_8));
         while (!process.waitFor(5 * TICK_MILLIS, TimeUnit.MILLISECONDS)) {
             try {
-                for (String line :
-                        Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
-                    if (line.startsWith("VmHWM:")) {
-                        peakKib = Math.max(peakKib, Long.parseLong(line.replaceAll("\\D", "")));
-                    }
-                }
-            } catch (IOException e) {
+                peakMib = Math.max(peakMib, ProcessUsage.peakResidentMib(process.toHandle()));
+            } catch (UncheckedIOException e) {
                 // The process has just exited.
             }
         }

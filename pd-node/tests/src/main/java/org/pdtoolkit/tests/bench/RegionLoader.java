@@ -32,6 +32,8 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
  * row keys. The stores are in three zones, and each region has a peer in each zone.
  */
 public final class RegionLoader {
+    static final long STORE_HEARTBEAT_MILLIS = 10_000;
+
     private static final int REPLICAS = 3;
     private static final long FIRST_ID = 100;
     static final long FIRST_TABLE = 100;
@@ -73,8 +75,13 @@ public final class RegionLoader {
         RegionLoader loader = new RegionLoader(channel, regions, stores, regionsPerTable);
         loader.bootstrap();
         loader.reportStores();
+        long reportedAt = System.nanoTime();
         for (int store = 0; store < stores; store++) {
             loader.report(store);
+            if (Timing.millisSince(reportedAt) > STORE_HEARTBEAT_MILLIS) {
+                loader.reportStores();
+                reportedAt = System.nanoTime();
+            }
         }
         return loader;
     }
@@ -90,6 +97,14 @@ public final class RegionLoader {
         }
     }
 
+    int regions() {
+        return regions;
+    }
+
+    int stores() {
+        return stores;
+    }
+
     public RequestHeader header() {
         return header;
     }
@@ -102,14 +117,16 @@ public final class RegionLoader {
     }
 
     void reportStore(int index) {
+        require(pd().storeHeartbeat(storeHeartbeat(index)).getHeader());
+    }
+
+    StoreHeartbeatRequest storeHeartbeat(int index) {
         StoreStats.Builder stats =
                 StoreStats.newBuilder()
                         .setStoreId(1L + index)
                         .setCapacity(1L << 46)
                         .setAvailable(1L << 45);
-        StoreHeartbeatRequest.Builder request =
-                StoreHeartbeatRequest.newBuilder().setHeader(header);
-        require(pd().storeHeartbeat(request.setStats(stats).build()).getHeader());
+        return StoreHeartbeatRequest.newBuilder().setHeader(header).setStats(stats).build();
     }
 
     /** Returns the start key of the region at this position: a row key of table 100, encoded. */
@@ -182,7 +199,12 @@ public final class RegionLoader {
 
     /** Returns a heartbeat. The last region of each store has the round in its epoch. */
     public RegionHeartbeatRequest heartbeat(int index) {
-        int changes = (round + index / stores % 3) / 3;
+        return heartbeat(index, round).build();
+    }
+
+    /** Returns a heartbeat whose size and load change in one of three consecutive passes. */
+    RegionHeartbeatRequest.Builder heartbeat(int index, int pass) {
+        int changes = (pass + index / stores % 3) / 3;
         Region.Builder region =
                 Region.newBuilder()
                         .setId(id(index))
@@ -204,13 +226,17 @@ public final class RegionLoader {
                 .setTerm(6)
                 .setBytesWritten(changes * 4_096L)
                 .setApproximateSize(96 + changes % 2)
-                .setApproximateKeys(960_000)
-                .build();
+                .setApproximateKeys(960_000);
     }
 
     /** Returns the id of the region at this position. Its peers have the three next ids. */
     static long id(int index) {
         return FIRST_ID + (REPLICAS + 1L) * index;
+    }
+
+    /** Returns the position of the region with this id. */
+    static int index(long id) {
+        return (int) ((id - FIRST_ID) / (REPLICAS + 1));
     }
 
     /** Returns a region's peer in a zone. The leaders are assigned to the stores in turn. */

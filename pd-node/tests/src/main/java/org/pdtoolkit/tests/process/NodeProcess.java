@@ -65,7 +65,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Creates a node that runs {@code command}, such as a launcher script or PD's pd-server. */
-    NodeProcess(String name, Path log, List<String> command) {
+    public NodeProcess(String name, Path log, List<String> command) {
         this.name = name;
         this.log = log;
         this.command = new ArrayList<>(command);

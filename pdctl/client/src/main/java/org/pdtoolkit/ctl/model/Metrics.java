@@ -25,6 +25,7 @@ public record Metrics(List<String> lines) {
                     "etcd_network_active_peers",
                     "etcd_server_",
                     "grpc_server_msg_received_total",
+                    "jvm_gc_pause_",
                     "pd_client_plaintext_urls",
                     "pd_cluster_id",
                     "pd_cluster_metadata",

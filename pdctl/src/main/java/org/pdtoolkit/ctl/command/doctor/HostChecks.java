@@ -19,12 +19,18 @@ final class HostChecks {
     private static final String CERTIFICATES = "certificates";
     private static final String DISK = "disk";
     private static final String HEAP = "heap";
+    private static final String PAUSES = "pauses";
+    private static final String GC_PAUSE = "jvm_gc_pause_seconds";
     private static final String FSYNC = "etcd_disk_wal_fsync_duration_seconds";
     static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
     static final double SLOW_SECONDS = 0.1;
     static final double BLOCKED_SECONDS = 1;
+    static final double LONG_PAUSE_SECONDS = 0.25;
 
-    /** This many slow fsyncs are tolerated, because the p99 of a new member rests on a few. */
+    /**
+     * This many slow fsyncs or pauses are tolerated, because the p99 of a new member rests on a
+     * few.
+     */
     static final double OUTLIERS = 5;
 
     private static final double MILLIS = 1_000;
@@ -44,6 +50,7 @@ final class HostChecks {
         report.attempt(DISK, this::fsync);
         report.attempt("swap", this::swap);
         report.attempt(HEAP, this::heap);
+        report.attempt(PAUSES, this::pauses);
     }
 
     private void plaintext() {
@@ -144,10 +151,7 @@ final class HostChecks {
         double worst = -1;
         String whose = "";
         for (Map.Entry<Member, Metrics> member : cluster.metrics().entrySet()) {
-            double count = member.getValue().sum(FSYNC + "_count", "");
-            double seconds =
-                    member.getValue()
-                            .quantile(FSYNC, Math.min(0.99, 1 - OUTLIERS / Math.max(1, count)));
+            double seconds = p99(member.getValue(), FSYNC);
             if (seconds > worst) {
                 worst = seconds;
                 whose = member.getKey().name();
@@ -174,6 +178,33 @@ final class HostChecks {
                         + " ms",
                 "give " + whose + " a dedicated SSD; slow syncs delay writes and elections",
                 List.of());
+    }
+
+    private static double p99(Metrics metrics, String histogram) {
+        double count = metrics.sum(histogram + "_count", "");
+        return metrics.quantile(histogram, Math.min(0.99, 1 - OUTLIERS / Math.max(1, count)));
+    }
+
+    private void pauses() {
+        cluster.metrics()
+                .forEach(
+                        (member, metrics) -> {
+                            if (p99(metrics, GC_PAUSE) > LONG_PAUSE_SECONDS) {
+                                report.warning(
+                                        PAUSES,
+                                        member.name()
+                                                + ": more than 1% of the garbage"
+                                                + " collections since its start"
+                                                + " have stopped it for over "
+                                                + Math.round(LONG_PAUSE_SECONDS * MILLIS)
+                                                + " ms",
+                                        "give "
+                                                + member.name()
+                                                + " more heap with PD_NODE_HEAP, or more CPU,"
+                                                + " and remove any collector from"
+                                                + " PD_NODE_JAVA_OPTS");
+                            }
+                        });
     }
 
     private void heap() {
@@ -203,7 +234,9 @@ final class HostChecks {
                     "set PD_NODE_HEAP="
                             + RegionHeap.advised(regions)
                             + ", and restart the members one at a time; they all have all"
-                            + " regions, so they would run out of memory together");
+                            + " regions, so they would run out of memory together."
+                            + " Remove any -Xmx from"
+                            + " PD_NODE_JAVA_OPTS");
         }
     }
 

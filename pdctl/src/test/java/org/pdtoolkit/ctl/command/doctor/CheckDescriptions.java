@@ -75,6 +75,12 @@ public final class CheckDescriptions {
                 "Warns if the regions fill more than %.0f%% of what a pd-node's heap holds.",
                 100 * RegionHeap.WARNING_SHARE);
         add(
+                "pauses",
+                "Warns if more than 1%% of a pd-node's garbage collections, and more"
+                        + " than %.0f, have stopped it for over %.0f ms.",
+                HostChecks.OUTLIERS,
+                1_000 * HostChecks.LONG_PAUSE_SECONDS);
+        add(
                 "clock",
                 "Fails if the clocks of two members differ by more than %d ms, beyond the"
                         + " error of the measurement. Warns if only this machine's clock differs.",

@@ -1,0 +1,401 @@
+package org.pdtoolkit.tests.bench;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.pdtoolkit.tests.bench.report.Samples;
+import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tests.process.TsoClient;
+import org.pdtoolkit.tests.support.Await;
+
+/**
+ * The program of {@code scripts/bench/load --loads steady}: measures a cluster of one system while
+ * every region sends a heartbeat a minute.
+ *
+ * <p>Arguments are NAME=VALUE: system, program, pdctl, dir, port, members, regions, stores, rate,
+ * warm-up, seconds, rounds, restarts and steps.
+ */
+public final class SteadyBench {
+    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    private static final int POLL_MILLIS = 250;
+    private static final int DOWN_SECONDS = 30;
+    private static final int REPAIR_SECONDS = 10;
+    private static final Pattern SAMPLE =
+            Pattern.compile("(?m)^(pd_region_cache_regions|jvm_gc_pause_seconds_\\S+) (\\S+)$");
+
+    private final Map<String, String> options;
+    private final LocalCluster cluster;
+    private final StringJoiner json = new StringJoiner(",", "{", "}");
+
+    /** Connections for timestamps, on which no heartbeats are ahead of them. */
+    private final PdEndpoints clients;
+
+    private RegionLoader loader;
+
+    private interface Step {
+        void run() throws Exception;
+    }
+
+    private SteadyBench(Map<String, String> options, LocalCluster cluster) {
+        this.options = options;
+        this.cluster = cluster;
+        clients = new PdEndpoints(cluster.clientUrls());
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        Map<String, String> options = new HashMap<>();
+        for (String argument : arguments) {
+            String[] pair = argument.split("=", 2);
+            options.put(pair[0], pair[1]);
+        }
+        Path directory = Path.of(options.get("dir"));
+        try (LocalCluster cluster =
+                LocalCluster.ofProgram(
+                        List.of(options.get("program")),
+                        Integer.parseInt(options.get("members")),
+                        Integer.parseInt(options.get("port")),
+                        directory,
+                        directory,
+                        port -> port)) {
+            cluster.nodes().forEach(node -> node.with(heapSettings()));
+            SteadyBench bench = new SteadyBench(options, cluster);
+            try {
+                bench.run();
+            } finally {
+                bench.clients.close();
+            }
+            System.out.println("{\"" + options.get("system") + "\":" + bench.json + "}");
+        }
+    }
+
+    private static Map<String, String> heapSettings() {
+        Map<String, String> settings = new HashMap<>(System.getenv());
+        settings.keySet().retainAll(Set.of("PD_NODE_HEAP", "PD_NODE_JAVA_OPTS"));
+        return settings;
+    }
+
+    private int number(String option) {
+        return Integer.parseInt(options.get(option));
+    }
+
+    private void run() throws Exception {
+        cluster.start();
+        cluster.awaitLeader(PATIENCE);
+        if (number("restarts") > 0) {
+            restartAll("empty_");
+        }
+        System.err.printf(
+                "bench: sending %d regions to %s%n", number("regions"), options.get("system"));
+        loader =
+                RegionLoader.fill(
+                        cluster.endpoints().channel(leaderUrl()),
+                        number("regions"),
+                        number("stores"));
+        double rate = Math.min(number("rate"), loader.regions() / 60.0);
+        try (SteadyHeartbeats heartbeats =
+                new SteadyHeartbeats(cluster.endpoints(), loader, rate)) {
+            ScheduledTimestamps.measure(leaderUrl(), loader.header(), number("warm-up"));
+            for (int round = 0; round < number("rounds"); round++) {
+                latency("", heartbeats, number("seconds"));
+            }
+            for (String step : options.get("steps").split(",", -1)) {
+                if (!step.isEmpty()) {
+                    step(step, heartbeats);
+                }
+            }
+            for (int round = 0; round < number("restarts"); round++) {
+                restartAll("");
+            }
+        }
+    }
+
+    private void step(String step, SteadyHeartbeats heartbeats) throws Exception {
+        switch (step) {
+            case "heap" -> print("live_heap_mib", LiveHeap.of(leader().pid()).mib());
+            case "doctor", "top" -> time(step + "_seconds", () -> pdctl(step));
+            case "region-list" -> regionList();
+            case "failover" -> {
+                NodeProcess old = leader();
+                withoutTimestamps(
+                        step,
+                        () -> {
+                            old.kill();
+                            cluster.awaitLeader(PATIENCE);
+                        });
+                old.start();
+                awaitRegions(cluster.clientUrl(old.name()));
+            }
+            case "transfer" -> {
+                int next = (cluster.nodes().indexOf(leader()) + 1) % cluster.nodes().size();
+                withoutTimestamps(
+                        step,
+                        () -> cluster.transferLeader(cluster.nodes().get(next).name(), PATIENCE));
+            }
+            case "rolling-restart" -> withoutTimestamps("rolling_restart", this::rollingRestart);
+            case "join" -> withoutTimestamps(step, this::join);
+            case "lost-store" -> loseStore(heartbeats);
+            default -> throw new IllegalArgumentException("unknown step '" + step + "'");
+        }
+    }
+
+    private NodeProcess leader() {
+        return cluster.node(cluster.awaitLeader(PATIENCE));
+    }
+
+    private String leaderUrl() {
+        return cluster.clientUrl(leader().name());
+    }
+
+    private void latency(String prefix, SteadyHeartbeats heartbeats, int seconds) throws Exception {
+        String url = leaderUrl();
+        ProcessHandle process = ProcessHandle.of(leader().pid()).orElseThrow();
+        boolean ours = options.get("system").equals("ours");
+        Map<String, Double> before = ours ? metrics(url) : Map.of();
+        double cpu = ProcessUsage.cpu(process);
+        long sent = heartbeats.sent();
+        List<Double> millis = ScheduledTimestamps.measure(url, loader.header(), seconds);
+        print(prefix + "cores", (ProcessUsage.cpu(process) - cpu) / seconds);
+        print(prefix + "heartbeats_a_second", (double) (heartbeats.sent() - sent) / seconds);
+        print(prefix + "p50_ms", Timing.quantile(millis, 0.5));
+        print(prefix + "p99_ms", Timing.quantile(millis, 0.99));
+        print(prefix + "p999_ms", Timing.quantile(millis, 0.999));
+        print(prefix + "max_ms", Timing.quantile(millis, 1));
+        print(prefix + "resident_mib", (double) ProcessUsage.residentMib(process));
+        if (ours) {
+            Map<String, Double> added = metrics(url);
+            before.forEach((name, value) -> added.merge(name, -value, Double::sum));
+            double pauses = added.getOrDefault("jvm_gc_pause_seconds_count", 0.0);
+            print(prefix + "pauses", pauses);
+            print(
+                    prefix + "pauses_over_10_ms",
+                    pauses - added.getOrDefault("jvm_gc_pause_seconds_bucket{le=\"0.01\"}", 0.0));
+            print(
+                    prefix + "paused_ms",
+                    1_000 * added.getOrDefault("jvm_gc_pause_seconds_sum", 0.0));
+        }
+    }
+
+    /** Kills all members, and times their start until the first timestamp and until all routes. */
+    private void restartAll(String prefix) throws Exception {
+        cluster.nodes().forEach(NodeProcess::kill);
+        try (TsoClient client = new TsoClient(clients, 0, 1).start()) {
+            long from = System.nanoTime();
+            cluster.start();
+            TsoClient.awaitMore(List.of(client), 1, PATIENCE);
+            print(prefix + "first_timestamp_seconds", Timing.millisSince(from) / 1_000);
+            if (loader != null) {
+                poll(
+                        "all routes",
+                        () ->
+                                get(leaderUrl() + "/pd/api/v1/regions/count")
+                                        .matches(
+                                                "(?s).*\"count\": *" + loader.regions() + "\\D.*"));
+                print("all_routes_seconds", Timing.millisSince(from) / 1_000);
+            }
+        }
+    }
+
+    private void rollingRestart() throws Exception {
+        for (NodeProcess node : cluster.nodes()) {
+            node.stop();
+            node.start();
+            awaitRegions(cluster.clientUrl(node.name()));
+            pdctl("wait ready --members " + cluster.nodes().size());
+        }
+    }
+
+    /** Joins a member, waits until it has all regions, and removes it again. */
+    private void join() throws Exception {
+        Path directory = Path.of(options.get("dir"));
+        int port = number("port") + 2 * cluster.nodes().size();
+        String url = "http://127.0.0.1:" + port;
+        List<String> command =
+                List.of(
+                        options.get("program"),
+                        "--name=joiner",
+                        "--data-dir=" + directory.resolve("joiner"),
+                        "--client-urls=" + url,
+                        "--peer-urls=http://127.0.0.1:" + (port + 1),
+                        "--join=" + leaderUrl());
+        try (NodeProcess joiner =
+                new NodeProcess("joiner", directory.resolve("joiner.log"), command)) {
+            joiner.with(heapSettings()).start();
+            awaitRegions(url);
+            pdctl("member delete name joiner");
+        }
+    }
+
+    /**
+     * Lists the ten most written regions that match a filter, with pdctl and as pd-ctl's users do.
+     */
+    private void regionList() throws Exception {
+        String url = leaderUrl();
+        measure(
+                "region_list",
+                options.get("pdctl"),
+                "-u",
+                url,
+                "region",
+                "--not-store",
+                "4",
+                "--peers",
+                "3",
+                "--sort",
+                "write",
+                "--limit",
+                "10");
+        String filter =
+                "[.regions[] | select((.peers | length) == 3 and all(.peers[]; .store_id != 4))]"
+                        + " | sort_by(-.written_bytes) | .[:10]";
+        measure(
+                "curl_jq",
+                "sh",
+                "-c",
+                "curl -sf \"$0\" | jq \"$1\"",
+                url + "/pd/api/v1/regions",
+                filter);
+    }
+
+    /** Reports the time of a command, and the peak memory of its largest process. */
+    private void measure(String name, String... command) throws Exception {
+        long from = System.nanoTime();
+        Process process =
+                new ProcessBuilder(command)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+        long peakMib = 0;
+        while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+            try {
+                peakMib =
+                        Math.max(
+                                peakMib,
+                                Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                                        .mapToLong(ProcessUsage::peakResidentMib)
+                                        .max()
+                                        .orElse(0));
+            } catch (UncheckedIOException e) {
+                // The process has just exited.
+            }
+        }
+        if (process.exitValue() != 0) {
+            throw new IOException(name + " exited with " + process.exitValue());
+        }
+        print(name + "_seconds", Timing.millisSince(from) / 1_000);
+        print(name + "_peak_mib", (double) peakMib);
+    }
+
+    private void loseStore(SteadyHeartbeats heartbeats) throws Exception {
+        pdctl("config set max-store-down-time " + DOWN_SECONDS + "s");
+        long from = System.nanoTime();
+        heartbeats.lose(1);
+        poll("a repair", () -> heartbeats.repairsStarted() > 0);
+        print("first_repair_seconds_after_down", Timing.millisSince(from) / 1_000 - DOWN_SECONDS);
+        latency("repair_", heartbeats, REPAIR_SECONDS);
+        print("repairs_started", heartbeats.repairsStarted());
+    }
+
+    /** Reports the duration of a step, and its longest time without a timestamp. */
+    private void withoutTimestamps(String name, Step step) throws Exception {
+        TsoClient client = new TsoClient(clients, 0, 1).start();
+        long from;
+        try (client) {
+            TsoClient.awaitMore(List.of(client), 10, PATIENCE);
+            from = System.nanoTime();
+            time(name + "_seconds", step);
+            TsoClient.awaitMore(List.of(client), 100, PATIENCE);
+        }
+        print(
+                name + "_gap_seconds",
+                client.history().longestGapNanos(from, System.nanoTime()) / 1e9);
+    }
+
+    private void time(String name, Step step) throws Exception {
+        long from = System.nanoTime();
+        step.run();
+        print(name, Timing.millisSince(from) / 1_000);
+    }
+
+    /** Runs a command. Findings of doctor, which has an exit code for them, are no failure. */
+    private void pdctl(String words) throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                options.get("pdctl"),
+                                "-u",
+                                String.join(",", cluster.clientUrls()),
+                                "-o",
+                                "table"));
+        command.addAll(List.of(words.split(" ", -1)));
+        Path output = Path.of(options.get("dir"), "pdctl-" + words.split(" ", 2)[0] + ".log");
+        int code =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start()
+                        .waitFor();
+        if (code != 0 && !(words.equals("doctor") && Files.readString(output).contains("quorum"))) {
+            throw new IOException("pdctl " + words + " failed: " + Files.readString(output));
+        }
+    }
+
+    private void awaitRegions(String url) throws Exception {
+        poll(
+                "all regions at " + url,
+                () ->
+                        metrics(url).getOrDefault("pd_region_cache_regions", 0.0)
+                                >= loader.regions());
+    }
+
+    private static void poll(String what, Callable<Boolean> condition) {
+        Await.until(
+                what,
+                PATIENCE,
+                () -> {
+                    Timing.sleep(POLL_MILLIS);
+                    return condition.call();
+                });
+    }
+
+    private static Map<String, Double> metrics(String url) {
+        Map<String, Double> values = new HashMap<>();
+        SAMPLE.matcher(get(url + "/metrics"))
+                .results()
+                .forEach(line -> values.put(line.group(1), Double.valueOf(line.group(2))));
+        return values;
+    }
+
+    /** Returns the body of a successful response, or an empty string. */
+    private static String get(String url) {
+        try (InputStream body = URI.create(url).toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    private void print(String name, double value) {
+        String system = options.get("system");
+        System.out.printf(Locale.ROOT, "%-7s %-32s %10.2f%n", system, name, value);
+        json.add(String.format(Locale.ROOT, "\"%s\":%.2f", name, value));
+        Samples.report("steady " + number("regions") + " " + name, system, value);
+    }
+}
