@@ -35,6 +35,7 @@ import org.pdtoolkit.pdapi.http.IdentityEndpoints;
 import org.pdtoolkit.pdapi.http.MemberClient;
 import org.pdtoolkit.pdapi.http.member.AllocatorEndpoints;
 import org.pdtoolkit.pdapi.http.member.MemberEndpoints;
+import org.pdtoolkit.pdapi.http.member.NamedPriorities;
 import org.pdtoolkit.pdapi.http.member.PeerEndpoints;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdKv;
@@ -75,6 +76,7 @@ final class PlacementWiring implements Wiring {
     private final PlacementConfig settings;
     private final ReplicatedKv kv;
     private final PlacementDriver driver;
+    private final NamedPriorities priorities;
     private final SettingsSeed seed;
     private final LeaderChange change;
     private final TsoCounters counters = new TsoCounters();
@@ -90,6 +92,7 @@ final class PlacementWiring implements Wiring {
         settings = settings(node.config(), node.runtime());
         kv = new MeasuredKv(node.runtime().kv(), node.metrics());
         driver = driver(node.runtime());
+        priorities = new NamedPriorities(driver, driver, driver);
         seed = new SettingsSeed(kv, driver::key, new FileSettings(node.config().clusterSettings()));
         driver.addLeaderService(seed);
         change =
@@ -217,7 +220,13 @@ final class PlacementWiring implements Wiring {
     @Override
     public List<HttpEndpoints> endpoints() {
         return List.of(
-                new MemberEndpoints(driver, driver, driver, node.runtime().members(), memberClient),
+                new MemberEndpoints(
+                        driver,
+                        driver,
+                        driver,
+                        node.runtime().members(),
+                        memberClient,
+                        priorities::update),
                 new ElectionEndpoints(driver),
                 new IdentityEndpoints(node.runtime().consensus(), this::identity),
                 new PeerEndpoints(node.runtime().consensus(), node.runtime().members()),
@@ -246,6 +255,7 @@ final class PlacementWiring implements Wiring {
     public void start() {
         driver.start();
         node.threads().cluster().every(tickMillis(), this::tick);
+        node.threads().cluster().every(NamedPriorities.TICK_MILLIS, priorities::tick);
         node.runtime().watchThread("cluster", node.threads().cluster()::finishedTasks);
         node.runtime().onStuckTransfer(driver::noteStuckTransfer);
         node.runtime().onElection(() -> node.threads().cluster().execute(this::tick));

@@ -117,8 +117,8 @@ public final class PlannedTransfers {
     private static String refusal(Member target, Obstacle obstacle) {
         String start = "cannot transfer leadership: member " + target.name() + " ";
         return switch (obstacle) {
-            case LEARNER, SILENT -> start + "is a learner or is not responding";
-            case UNFIT, NONE -> start + obstacle.text();
+            case LEARNER -> start + obstacle.text() + "; promote it first";
+            case SILENT, UNFIT, NONE -> start + obstacle.text();
             case BEHIND, NO_REGIONS ->
                     start
                             + obstacle.text()

@@ -388,6 +388,9 @@ public final class KeyPath {
         return key.toUtf8().endsWith("/binary_version");
     }
 
+    /** The prefix of the leader priorities by member name, which outlast a member's replacement. */
+    public static final String NAMED_PRIORITIES = "leader_priority_by_name/";
+
     /** Returns the key for a member's leader priority, a decimal string. */
     public Bytes leaderPriority(long memberId) {
         return member(memberId, "leader_priority");

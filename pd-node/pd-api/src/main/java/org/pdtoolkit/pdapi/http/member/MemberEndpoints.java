@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
@@ -39,19 +40,23 @@ public final class MemberEndpoints implements HttpEndpoints {
     private final PdCluster cluster;
     private final MemberChanges changes;
     private final MemberClient client;
+    private final Function<Member, CompletionStage<Void>> onPrioritySet;
 
     /**
      * Creates the endpoints.
      *
      * @param changes removes members
      * @param client pings members for the health endpoint
+     * @param onPrioritySet completes before the response to a change of priority
      */
     public MemberEndpoints(
             PdLeadership leadership,
             PdDatacentres datacentres,
             PdCluster cluster,
             MemberChanges changes,
-            MemberClient client) {
+            MemberClient client,
+            Function<Member, CompletionStage<Void>> onPrioritySet) {
+        this.onPrioritySet = onPrioritySet;
         this.leadership = leadership;
         this.datacentres = datacentres;
         this.cluster = cluster;
@@ -145,7 +150,9 @@ public final class MemberEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> setProperties(HttpCall call, List<String> variables) {
         String name = variables.get(0);
-        if (leadership.members().stream().noneMatch(member -> member.name().equals(name))) {
+        Optional<Member> named =
+                leadership.members().stream().filter(one -> one.name().equals(name)).findFirst();
+        if (named.isEmpty()) {
             return CompletableFuture.completedFuture(
                     HttpResponses.error(ErrorCatalogue.MEMBER_NOT_FOUND, name));
         }
@@ -158,6 +165,7 @@ public final class MemberEndpoints implements HttpEndpoints {
         }
         return leadership
                 .setLeaderPriority(name, body.priority().getAsInt())
+                .thenCompose(done -> onPrioritySet.apply(named.get()))
                 .handle(
                         (done, failure) -> {
                             if (failure == null) {
