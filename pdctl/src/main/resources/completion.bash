@@ -36,6 +36,8 @@ _pdctl() {
         return
     fi
     [[ -z $skip ]] && ((args == 0)) || words=
+    # Until something is typed, dozens of ids would hide the subcommands.
+    [[ -z $words || -n $cur || $values != @* ]] || values=
     local -a list
     read -ra list <<<"$values"
     for word in "${list[@]}"; do

@@ -43,6 +43,10 @@ function __pdctl
     end
     if test -z "$skip"; and test $args -eq 0
         set -q words[1]; and printf '%s\n' $words
+        # Until something is typed, dozens of ids would hide the subcommands.
+        if set -q words[1]; and not string length -q -- (commandline -ct)
+            set values (string match -v -- '@*' $values)
+        end
     end
     for value in $values
         switch $value

@@ -42,7 +42,7 @@ class CompletionAcceptedTest {
     private List<String> sample(CompletionSource source) {
         return List.of(
                 switch (source) {
-                    case MEMBERS -> "pd1";
+                    case LEARNERS, MEMBERS -> "pd1";
                     case SCHEDULERS -> "balance-leader-scheduler";
                     case SETTINGS -> "leader-schedule-policy";
                     case FILES -> home.resolve("file").toString();

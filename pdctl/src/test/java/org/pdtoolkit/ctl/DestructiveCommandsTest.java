@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,8 +19,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.ctl.cli.Session;
+import org.pdtoolkit.ctl.cli.Settings;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.command.CommandRunner;
 import org.pdtoolkit.ctl.command.CommandTree;
 import org.pdtoolkit.ctl.command.HelpPage;
+import org.pdtoolkit.ctl.render.Console;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Tests that destructive commands ask for confirmation. */
@@ -105,6 +115,43 @@ class DestructiveCommandsTest {
             assertEquals(0, done.exit(), done.err());
         }
         assertEquals(3, changes());
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = TABLE, delimiter = '|', useHeadersInDisplayName = true)
+    void theShellAsksWhereverTheOutputGoes(String command, String answer, String call) {
+        serve(call);
+        ByteArrayOutputStream screen = new ByteArrayOutputStream();
+        Console console =
+                new Console(
+                        new ByteArrayInputStream(
+                                ("no\n" + answer + "\n").getBytes(StandardCharsets.UTF_8)),
+                        screen,
+                        screen,
+                        Map.of(),
+                        new Console.Tty(true, true, true, 80));
+        Session shell =
+                new Session(
+                        new CommandRunner(),
+                        console,
+                        Settings.of(
+                                new Connection(
+                                        Endpoint.parseList(pd.url()),
+                                        "",
+                                        "",
+                                        "",
+                                        Duration.ofMinutes(1))));
+        shell.setInteractive();
+        OutputStream file = OutputStream.nullOutputStream();
+
+        assertEquals(
+                ExitCode.REFUSED,
+                console.redirected(file, () -> shell.run(command)),
+                screen::toString);
+        assertEquals(0, changes());
+        assertEquals(
+                ExitCode.OK, console.redirected(file, () -> shell.run(command)), screen::toString);
+        assertEquals(1, changes());
     }
 
     private static Cli at(Path home, String input, String line) {

@@ -177,8 +177,8 @@ public final class PdServer implements AutoCloseable {
             requests.add((call + " " + body).strip());
             requests.notifyAll();
         }
-        // pd-server ignores this parameter of pd-node.
-        Reply reply = next(call.replaceFirst("\\?hottest=\\d+$", ""));
+        // pd-server ignores these parameters of pd-node.
+        Reply reply = next(call.replaceFirst("\\?hottest=\\d+$|(&also=\\d+)+$", ""));
         try {
             reply.gate().await();
         } catch (InterruptedException e) {

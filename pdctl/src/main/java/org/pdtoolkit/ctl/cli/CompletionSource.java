@@ -11,6 +11,7 @@ import java.util.Locale;
  */
 public enum CompletionSource implements Iterable<String> {
     MEMBERS,
+    LEARNERS,
     STORES,
     SCHEDULERS,
     SETTINGS,

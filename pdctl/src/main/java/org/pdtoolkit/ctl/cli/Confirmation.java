@@ -35,12 +35,14 @@ public final class Confirmation {
     }
 
     /**
-     * Returns whether the command is interactive: not read from a script, and with its output on a
-     * terminal.
+     * Returns whether the command was typed at pdctl's prompt, or runs on its own with all its
+     * streams on a terminal. A program that captures pdctl's output must not be prompted.
      */
     private static boolean atPrompt(Session session) {
         Console console = session.console();
-        return session.location().isEmpty() && console.canAsk() && console.tty().out();
+        return session.location().isEmpty()
+                && console.canAsk()
+                && (session.interactive() || console.tty().out());
     }
 
     /** Calls {@link #require} if {@link #isRequired} says that confirmation is needed. */

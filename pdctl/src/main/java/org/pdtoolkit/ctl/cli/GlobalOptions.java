@@ -20,7 +20,7 @@ public final class GlobalOptions {
     static final String DRY_RUN = "--dry-run";
 
     public static final String YES = "--yes";
-    static final String NO_HEADERS = "--no-headers";
+    public static final String NO_HEADERS = "--no-headers";
 
     /** The flag that asks for table names in every output format. */
     public static final String NAMES = "--names";

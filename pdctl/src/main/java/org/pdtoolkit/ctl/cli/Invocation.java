@@ -110,7 +110,7 @@ public final class Invocation {
     /** Returns the names for the output: none for scripts, unless they pass {@code --names}. */
     public TableNames names() {
         if (names == null) {
-            if (!flag(GlobalOptions.NAMES) && !isForPeople()) {
+            if (!flag(GlobalOptions.NAMES) && !isTableForPeople()) {
                 names = TableNames.NONE;
             } else {
                 names =
@@ -127,6 +127,14 @@ public final class Invocation {
         return session.console().tty().out()
                 && settings.jq() == null
                 && (settings.format() == null || settings.format() == Format.TABLE);
+    }
+
+    /** Like {@link #isForPeople}, but also true for a table that the shell pipes or saves. */
+    public boolean isTableForPeople() {
+        return isForPeople()
+                || (session.interactive()
+                        && settings.jq() == null
+                        && settings.format() == Format.TABLE);
     }
 
     public boolean isDryRun() {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.tidb.TableNames;
+import org.pdtoolkit.schedule.outage.RegionHealth;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
@@ -25,18 +26,27 @@ public final class RegionText {
      * labelled.
      */
     public static String peers(Region region) {
+        return peers(region, null);
+    }
+
+    /** Like {@link #peers(Region)}, and also labels the peers on stores that are not well. */
+    public static String peers(Region region, RegionHealth health) {
         List<String> texts = new ArrayList<>();
-        for (Peer peer : region.peers()) {
+        for (int i = 0; i < region.peers().size(); i++) {
+            Peer peer = region.peers().get(i);
             boolean leads = region.leader() != null && region.leader().id() == peer.id();
-            String health =
+            String trouble =
                     region.down(peer.id()) != null
                             ? " down"
                             : region.isPending(peer.id()) ? " pending" : "";
+            if (health != null && !health.isUp(i)) {
+                trouble = " " + health.text(i).replace("peer ", "");
+            }
             texts.add(
                     Long.toUnsignedString(peer.storeId())
                             + (leads ? "*" : "")
                             + (peer.isLearner() ? " learner" : "")
-                            + health);
+                            + trouble);
         }
         return String.join(", ", texts);
     }

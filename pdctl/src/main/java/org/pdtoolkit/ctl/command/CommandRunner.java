@@ -13,6 +13,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ProxyFallback;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.ctl.model.UnregisteredStores;
 import org.pdtoolkit.ctl.render.Console;
 
@@ -152,8 +153,21 @@ public final class CommandRunner implements Session.Runner {
                         "give a value; if it comes from a shell variable, check that the"
                                 + " variable is set");
             }
-            throw UnregisteredStores.clarify(call::failFastClient, e);
+            throw UnregisteredStores.clarify(call::failFastClient, withoutQuorum(call, e));
         }
+    }
+
+    /** A member without a leader reports any cluster as not bootstrapped, and asks for a TiKV. */
+    private static CtlException withoutQuorum(Invocation call, CtlException failure) {
+        if (!failure.is(Reason.NOT_BOOTSTRAPPED)
+                || !Reconnector.isCutOff(call.settings().connection())) {
+            return failure;
+        }
+        return new CtlException(
+                ExitCode.NO_LEADER,
+                "the member cannot serve this request, because it has no leader",
+                "a majority of members must be up; check 'pdctl health'",
+                failure);
     }
 
     private static ParsedCommand parse(String[] words) {

@@ -82,7 +82,10 @@ public final class Completion {
                 words.add(new Suggestion(option.longestName(), option.description()[0]));
             }
         } else {
-            addWords(words, spec, arguments, names);
+            // Until something is typed, dozens of ids would hide the subcommands.
+            boolean subcommandsOnly =
+                    begun.isEmpty() && arguments.isEmpty() && !HelpPage.children(spec).isEmpty();
+            addWords(words, spec, arguments, subcommandsOnly ? live -> List.of() : names);
             if (spec == TREE && arguments.isEmpty()) {
                 aliases.forEach(
                         (own, line) -> words.add(new Suggestion(own, "Alias for: " + line)));

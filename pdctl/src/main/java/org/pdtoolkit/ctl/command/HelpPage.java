@@ -111,10 +111,41 @@ public final class HelpPage {
         for (Density setting : Density.values()) {
             page = page(spec, setting);
             if (page.lines().count() <= SCREEN_ROWS) {
-                break;
+                return page;
             }
         }
-        return page;
+        return packed(spec);
+    }
+
+    /** Lays out a command with many flags and subcommands, and leaves the rest to its man page. */
+    private static String packed(CommandSpec spec) {
+        StringBuilder text = new StringBuilder();
+        wrap(text, "", spec.usageMessage().description()[0]);
+        usage(text, spec, true);
+        text.append("Commands:\n");
+        StringBuilder line = new StringBuilder();
+        for (CommandSpec child : children(spec)) {
+            if (line.length() + 2 + child.name().length() > SCREEN_COLUMNS) {
+                text.append(line).append('\n');
+                line.setLength(0);
+            }
+            line.append("  ").append(child.name());
+        }
+        text.append(line);
+        argumentsAndFlags(text, spec);
+        example(text, "Example: ", spec.usageMessage().footer()[0]);
+        return text + "More: man pdctl-" + path(spec).split(" ", 2)[0] + "; pdctl help flags\n";
+    }
+
+    private static void argumentsAndFlags(StringBuilder text, CommandSpec spec) {
+        List<String[]> words = new ArrayList<>();
+        for (PositionalParamSpec positional : spec.positionalParameters()) {
+            words.add(new String[] {positional.paramLabel(), positional.description()[0]});
+        }
+        List<String[]> flags = rows(ownFlags(spec));
+        String title = words.isEmpty() ? "Flags" : "Arguments" + (flags.isEmpty() ? "" : ", flags");
+        words.addAll(flags);
+        section(text, title, words);
     }
 
     private static String page(CommandSpec spec, Density setting) {
@@ -134,14 +165,7 @@ public final class HelpPage {
         } else {
             section(text, "Commands", summaries(children(spec)));
         }
-        List<String[]> words = new ArrayList<>();
-        for (PositionalParamSpec positional : spec.positionalParameters()) {
-            words.add(new String[] {positional.paramLabel(), positional.description()[0]});
-        }
-        List<String[]> flags = rows(ownFlags(spec));
-        String title = words.isEmpty() ? "Flags" : "Arguments" + (flags.isEmpty() ? "" : ", flags");
-        words.addAll(flags);
-        section(text, title, words);
+        argumentsAndFlags(text, spec);
         text.append('\n');
         String head = "Example: ";
         for (String line : spec.usageMessage().footer()) {

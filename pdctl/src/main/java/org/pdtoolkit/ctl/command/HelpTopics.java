@@ -35,10 +35,11 @@ final class HelpTopics {
             pdctl without a command starts the shell. A line is a command, with or without
             the word pdctl. The prompt names the address or context, and the PD leader.
 
+              output table            print tables, also in a pipe or a file
               store | grep Down       pipe the output to a program, which sh runs
               config show > old.json  write the output to a file; >> appends
-              output json             set the format of this session; auto resets it
-              connect ADDR|CONTEXT    change the cluster
+              output json             set another format for this session; auto resets it
+              connect ADDR|CONTEXT    change the cluster, or with a member's name the member
               watch 1 member status   repeat a command
               timing on               show how long each command takes
               source FILE             run the commands in a file
@@ -48,8 +49,9 @@ final class HelpTopics {
 
             Quotes and backslashes work as in sh, and nothing is expanded. Quote a | or >
             that belongs to an argument. A line that starts with a space is not saved.
-            If the shell's member stops responding, the shell turns to another member of
-            the same cluster, and says so.
+            A pipe or a file gets JSON, unless 'output table' is set. A destructive command
+            asks wherever its output goes. If the shell's member stops responding or is cut
+            off, the shell turns to another member of the same cluster, and says so.
             """;
 
     private HelpTopics() {}

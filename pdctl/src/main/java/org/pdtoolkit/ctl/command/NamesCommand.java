@@ -13,6 +13,7 @@ import org.pdtoolkit.ctl.cli.ConfigFile;
 import org.pdtoolkit.ctl.cli.Context;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.command.member.MemberCommand;
 import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Console;
@@ -76,6 +77,7 @@ public final class NamesCommand {
             case TIMESTAMP -> List.of(Long.toString(client.now().toEpochMilli() << LOGICAL_BITS));
             case NOW -> List.of(Long.toString(client.now().getEpochSecond()));
             case MEMBERS -> Members.read(client).names();
+            case LEARNERS -> MemberCommand.learnerNames(client);
             case DATABASES, TABLES ->
                     sqlNames(
                             new Tidb(client.connection(), context.tidb(), true).schema(),

@@ -11,8 +11,11 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ParsedCommand;
 import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.cli.Settings;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.Discovery;
+import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.render.Format;
 
 /** {@code connect} and {@code output}, which change the settings of a shell or a script. */
@@ -31,15 +34,15 @@ final class SessionCommands {
                 .withoutSchema()
                 .argument(
                         "TARGET",
-                        "a context, or PD client URLs separated by commas",
+                        "a context, a member's name, or PD client URLs",
                         new DependentValues(
                                 List.of("@contexts"),
-                                typed -> List.of("@contexts", "@member_urls")))
+                                typed -> List.of("@contexts", "@members", "@member_urls")))
                 .about(
                         "Applies to the shell and scripts, and changes no file. An address keeps"
                                 + " the session's TLS settings, unless flags give others. The"
                                 + " session stays where it is if the target does not respond.")
-                .example("connect 10.0.1.12:2379", "connect production");
+                .example("connect pd2", "connect 10.0.1.12:2379", "connect production");
     }
 
     static CommandNode output() {
@@ -64,11 +67,12 @@ final class SessionCommands {
         boolean context = ConfigFile.read(session.console()).contexts().contains(target);
         Settings before = session.settings();
         Connection flagged = call.settings().connection();
+        String address = context ? target : addressOf(call, target);
         Settings found;
         session.use(before.at(flagged, call.settings().context()));
         try {
             Map<String, List<String>> flag =
-                    Map.of(context ? "--context" : "--pd", List.of(target));
+                    Map.of(context ? "--context" : "--pd", List.of(address));
             found =
                     GlobalOptions.resolve(
                             new ParsedCommand(List.of(), null, flag, List.of()), session);
@@ -78,6 +82,22 @@ final class SessionCommands {
         new PdClient(found.connection()).getLocal("connect to " + target, "/pd/api/v1/ping");
         session.use(before.at(found.connection(), found.context()));
         call.note("connected to " + target);
+    }
+
+    /** Returns the client URLs of the member with this name, or else the target itself. */
+    private static String addressOf(Invocation call, String target) {
+        if (target.matches(".*[:/,].*")) {
+            return target;
+        }
+        Connection present = call.session().route(call.settings()).connection();
+        // This list needs no quorum.
+        List<MemberReport.Listed> members =
+                Cancellation.orElse(() -> Discovery.members(Discovery.quick(present)), List.of());
+        return members.stream()
+                .filter(member -> member.name().equals(target) && !member.clientUrls().isEmpty())
+                .map(member -> String.join(",", member.clientUrls()))
+                .findFirst()
+                .orElse(target);
     }
 
     private static void output(Invocation call) {

@@ -51,6 +51,7 @@ public final class Console {
     private volatile Tty tty;
     private Runnable measuring = () -> {};
     private boolean capturing;
+    private volatile boolean redirected;
     private boolean ownsProcess;
     private Predicate<String> pager = text -> false;
     private Prompter asking = this::typedLine;
@@ -84,7 +85,9 @@ public final class Console {
 
     /** Records a new terminal size. */
     public void resize(int columns, int rows) {
-        tty = new Tty(tty.in(), tty.out(), tty.err(), columns, rows, tty.unicode());
+        if (!redirected) {
+            tty = new Tty(tty.in(), tty.out(), tty.err(), columns, rows, tty.unicode());
+        }
     }
 
     /** Sets the action that {@link #refreshSize} runs to query the terminal size. */
@@ -131,14 +134,17 @@ public final class Console {
     /** Runs an action with standard output going to a stream that is not a terminal. */
     public <T> T redirected(OutputStream target, Supplier<T> action) {
         OutputStream shownOut = out;
-        boolean terminal = tty.out();
+        Tty terminal = tty;
         out = target;
-        tty = new Tty(tty.in(), false, tty.err(), tty.columns(), tty.rows(), tty.unicode());
+        redirected = true;
+        // A pipe or a file has no width, so tables are not wrapped.
+        tty = new Tty(terminal.in(), false, terminal.err(), 0, 0, terminal.unicode());
         try {
             return action.get();
         } finally {
             out = shownOut;
-            tty = new Tty(tty.in(), terminal, tty.err(), tty.columns(), tty.rows(), tty.unicode());
+            tty = terminal;
+            redirected = false;
         }
     }
 

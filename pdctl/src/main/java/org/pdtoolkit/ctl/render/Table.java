@@ -69,7 +69,35 @@ public record Table(List<String> headings, List<List<String>> rows) {
         return text(columns, paint, true);
     }
 
-    private String text(int columns, Colors paint, boolean wrap) {
+    /**
+     * Returns this table without as many of the optional columns as keep its rows from fitting on
+     * one line.
+     *
+     * @param optional headings, the least important first
+     */
+    public Table fitting(int columns, Colors paint, String... optional) {
+        Table table = this;
+        for (String heading : optional) {
+            int at = table.headings.indexOf(heading);
+            if (columns > 0
+                    && at >= 0
+                    && CellWrapping.total(widths(table.lines(paint))) > columns) {
+                table =
+                        new Table(
+                                without(table.headings, at),
+                                table.rows.stream().map(row -> without(row, at)).toList());
+            }
+        }
+        return table;
+    }
+
+    private static List<String> without(List<String> cells, int at) {
+        List<String> rest = new ArrayList<>(cells);
+        rest.remove(at);
+        return rest;
+    }
+
+    private List<List<String>> lines(Colors paint) {
         List<List<String>> lines = new ArrayList<>();
         if (!headings.isEmpty()) {
             lines.add(headings);
@@ -81,6 +109,11 @@ public record Table(List<String> headings, List<List<String>> rows) {
             }
             lines.add(line);
         }
+        return lines;
+    }
+
+    private String text(int columns, Colors paint, boolean wrap) {
+        List<List<String>> lines = lines(paint);
         List<Integer> widths = widths(lines);
         if (columns <= 0 || !wrap || CellWrapping.total(widths) <= columns) {
             return aligned(lines, widths, paint);

@@ -25,6 +25,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.command.NamesCommand;
 import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.Reconnector;
 
 /**
  * The interactive shell. Reads and runs commands until Ctrl-D or {@code exit}. Ctrl-C discards the

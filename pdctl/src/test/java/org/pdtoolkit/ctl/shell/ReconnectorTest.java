@@ -14,6 +14,7 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.tests.support.Await;
 
 class ReconnectorTest {
@@ -56,6 +57,19 @@ class ReconnectorTest {
         assertTrue(
                 notes.get(0).endsWith("now using pd at " + same.url().replace("http://", "")),
                 notes.get(0));
+    }
+
+    @Test
+    void leavesAMemberThatIsCutOffOnlyForOneThatServes() {
+        String health = "GET /health?*";
+        foreign.on(health, 503, "{\"health\":\"false\"}");
+        same.on(health, 503, "{\"health\":\"false\"}").on(health, 200, "{\"health\":\"true\"}");
+        Connection given = at(foreign.url());
+        Reconnector reconnector = knowing(given, same.url());
+
+        assertEquals(given, reconnector.route(given));
+        assertEquals(at(same.url()), reconnector.route(given));
+        assertTrue(notes.get(0).contains("is cut off"), notes.get(0));
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jline.terminal.Attributes;
 import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.Bodies;
 import org.pdtoolkit.ctl.PdServer;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.Connection;
@@ -173,6 +175,37 @@ class ShellTest {
         assertFalse(Files.exists(home.resolve("errors")));
         assertEquals("", out());
         assertEquals(2, err.toString().split("pdctl:", -1).length - 1, err.toString());
+    }
+
+    @Test
+    void aRedirectionNeitherWrapsRowsNorSkipsAQuestion() throws Exception {
+        pd.on("GET /pd/api/v1/members", 200, Bodies.members("pd1"))
+                .on(
+                        "GET /pd/api/v1/labels",
+                        200,
+                        "[{\"key\":\"k\",\"value\":\"" + "word ".repeat(30) + "\"}]");
+
+        type(
+                pd.url(),
+                "output table\nlabel | cat > "
+                        + home
+                        + "/rows\nmember delete name pd3 >> ~/log\nno\n"
+                        + CTRL_D);
+
+        assertEquals(2, Files.readAllLines(home.resolve("rows")).size());
+        assertTrue(err.toString().contains("not confirmed"), err.toString());
+    }
+
+    @Test
+    void subcommandsAreOfferedBeforeIdsAndOnlyLearnersArePromoted() {
+        Function<CompletionSource, List<String>> names = live -> List.of("7" + live);
+        Completion.Suggestion region = new Completion.Suggestion("7REGIONS", null);
+
+        assertFalse(Completion.of(List.of("region"), "", names).contains(region));
+        assertTrue(Completion.of(List.of("region"), "7", names).contains(region));
+        assertEquals(
+                List.of(new Completion.Suggestion("7LEARNERS", null)),
+                Completion.of(List.of("member", "promote"), "", names));
     }
 
     @Test

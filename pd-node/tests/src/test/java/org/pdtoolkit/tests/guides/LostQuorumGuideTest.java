@@ -59,6 +59,7 @@ class LostQuorumGuideTest {
     }
 
     private void repairDamagedMember(Guide guide) throws IOException {
+        host.await("pdctl member leader_priority pd3 -3");
         host.run("systemctl stop pd-node@pd3");
         try (Stream<Path> segments = Files.list(host.path("/var/lib/pd-node/pd3/log"))) {
             Path segment = segments.findFirst().orElseThrow();
@@ -70,6 +71,7 @@ class LostQuorumGuideTest {
                 "pd-node storage repair", host.attempt("systemctl start pd-node@pd3").output());
 
         assertContains("pd3 is a voter again", guide.run("A member with damaged or lost data"));
+        host.await("pdctl member -o table | grep 'pd3 .* -3 '");
     }
 
     private void recoverRegions(Guide guide) {

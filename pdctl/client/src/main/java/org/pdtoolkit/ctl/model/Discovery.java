@@ -35,7 +35,7 @@ import org.pdtoolkit.ctl.model.MemberStates.Status;
 public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
     private static final long PROBE_MILLIS_MIN = 5_000;
     private static final long PROBE_MILLIS_MAX = 15_000;
-    private static final String LINEARIZABLE_READ = "/health?exclude=NOSPACE";
+    static final String LINEARIZABLE_READ = "/health?exclude=NOSPACE";
     private static final Pattern SERVER_ID =
             Pattern.compile("etcd_server_id\\{server_id=\"([0-9a-f]{1,16})\"");
     private static final Pattern CLUSTER_ID =
@@ -185,7 +185,7 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
                 identity == null ? identity(response, metrics) : identity,
                 status,
                 false,
-                needsState && status.role() == Role.UNKNOWN ? List.of() : list(member),
+                needsState && status.role() == Role.UNKNOWN ? List.of() : members(member),
                 probe,
                 status.role() == Role.UNKNOWN ? failure : null);
     }
@@ -238,7 +238,8 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
                 () -> Metrics.read(new PdClient(member)), new Metrics(List.of()));
     }
 
-    private static List<Listed> list(Connection member) {
+    /** Returns a member's own list of the members; empty if it cannot be read. */
+    public static List<Listed> members(Connection member) {
         try {
             return call(member, "Cluster/MemberList").messages(2).stream().map(Listed::of).toList();
         } catch (CtlException e) {

@@ -45,7 +45,7 @@ public final class Outages {
     private static final long PROGRESS_REGIONS = 100_000;
 
     /** TiKV reports an idle region once a minute. */
-    private static final long IDLE_REPORT_SECONDS = 65;
+    static final long IDLE_REPORT_SECONDS = 65;
 
     private final PdClient client;
     private final long startedNanos = System.nanoTime();
@@ -202,8 +202,7 @@ public final class Outages {
         if (computed != null) {
             return computed;
         }
-        String labels = Json.text(get("the settings", "config/replicate"), "location-labels");
-        List<String> keys = labels.isEmpty() ? List.of() : List.of(labels.split(",", -1));
+        List<String> keys = RegionStates.locationLabels(client);
         ToleranceCheck check = new ToleranceCheck(facts(), keys);
         scan(check);
         return check.result();

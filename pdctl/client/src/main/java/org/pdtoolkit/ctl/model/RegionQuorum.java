@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.schedule.outage.RegionHealth;
 import org.pdtoolkit.schedule.region.Peer;
-import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
@@ -19,8 +21,9 @@ import org.pdtoolkit.schedule.region.Region;
  * state {@link StoreLiveness.State#UNKNOWN} counts as alive; see {@link #settled}.
  *
  * <p>Only the regions of dead stores are read, so a healthy cluster costs no further request. With
- * the parameter {@code distinct}, pd-node returns one region for each placement of peers. An
- * original PD ignores the parameter and returns all regions of the store, which are streamed.
+ * the parameter {@code distinct}, pd-node returns one region for each placement of peers, and with
+ * {@code also} it covers all dead stores at once. An original PD ignores both and returns all
+ * regions of the store, which are streamed.
  *
  * @param lost the number of regions without a quorum
  * @param degraded the number of regions that have a quorum and a peer on a dead store
@@ -35,6 +38,9 @@ public record RegionQuorum(
         List<Long> failedStores) {
     private static final int EXAMPLES_MAX = 5;
 
+    /** About 500 stores. A longer request might be refused. */
+    private static final int QUERY_CHARS_MAX = 7_000;
+
     /** Reads the stores, and the regions of those that are dead. */
     public static RegionQuorum read(PdClient client) {
         return read(client, StoreLiveness.read(client));
@@ -44,29 +50,40 @@ public record RegionQuorum(
     public static RegionQuorum read(PdClient client, StoreLiveness stores) {
         List<Long> scanned = new ArrayList<>();
         Tally all = new Tally();
-        for (long store : stores.states().keySet()) {
-
-            if (stores.dead(store) && stores.get(store).regionCount() > 0) {
-                Tally[] one = new Tally[1];
-                client.read(
-                        "get the regions of store " + Long.toUnsignedString(store),
-                        "/pd/api/v1/regions/store/" + Long.toUnsignedString(store) + "?distinct",
-                        body -> one[0] = scan(body, stores, scanned));
-                all.add(one[0]);
-                scanned.add(store);
+        List<Long> dead =
+                stores.states().keySet().stream()
+                        .filter(id -> stores.dead(id) && stores.get(id).regionCount() > 0)
+                        .toList();
+        for (long store : dead) {
+            String id = Long.toUnsignedString(store);
+            String others =
+                    !scanned.isEmpty() || client.connection().transport() != null
+                            ? ""
+                            : dead.stream()
+                                    .skip(1)
+                                    .map(other -> "&also=" + Long.toUnsignedString(other))
+                                    .collect(Collectors.joining());
+            Tally[] one = new Tally[1];
+            client.read(
+                    "get the regions of store " + id,
+                    "/pd/api/v1/regions/store/"
+                            + id
+                            + "?distinct"
+                            + (others.length() > QUERY_CHARS_MAX ? "" : others),
+                    body -> one[0] = scan(body, stores, scanned));
+            all.add(one[0]);
+            scanned.add(store);
+            if (one[0].coversAllStores) {
+                break;
             }
         }
         return new RegionQuorum(
                 stores, all.lost, all.degraded, List.copyOf(all.examples), List.copyOf(all.failed));
     }
 
-    /**
-     * Returns whether a majority of a region's voters is on stores that are not dead. In joint
-     * consensus, both the old and the new voters need a majority.
-     */
     private static boolean hasQuorum(Region region, StoreLiveness stores) {
         List<Peer> peers = region.peers();
-        return peers.isEmpty() || Quorum.holds(peers, i -> !stores.stopped(peers.get(i).storeId()));
+        return !RegionHealth.lacksQuorum(peers, i -> stores.stopped(peers.get(i).storeId()));
     }
 
     /** Returns false while a new PD leader still waits for the first heartbeat of a store. */
@@ -78,19 +95,23 @@ public record RegionQuorum(
     private static Tally scan(InputStream body, StoreLiveness stores, List<Long> scanned)
             throws IOException {
         Tally tally = new Tally();
-        RegionScan.parse(
-                body,
-                (region, count) -> {
-                    if (region.peers().stream().noneMatch(p -> scanned.contains(p.storeId()))) {
-                        tally.add(region, count, stores);
-                    }
-                });
+        Map<String, Long> numbers =
+                RegionScan.parse(
+                        body,
+                        (region, count) -> {
+                            if (region.peers().stream()
+                                    .noneMatch(p -> scanned.contains(p.storeId()))) {
+                                tally.add(region, count, stores);
+                            }
+                        });
+        tally.coversAllStores = numbers.containsKey("stores");
         return tally;
     }
 
     private static final class Tally {
         private long lost;
         private long degraded;
+        private boolean coversAllStores;
         private final List<Long> examples = new ArrayList<>();
         private final SortedSet<Long> failed = new TreeSet<>(Long::compareUnsigned);
 

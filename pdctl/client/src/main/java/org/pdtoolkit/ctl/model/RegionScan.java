@@ -9,17 +9,17 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -136,24 +136,38 @@ public final class RegionScan {
      *
      * @param action takes each region and the number of regions that it represents, which is 1
      *     unless pd-node has grouped them by placement
+     * @return the numbers beside the list, such as {@code count}, by name
      */
-    public static void parse(InputStream body, ObjLongConsumer<Region> action) throws IOException {
+    public static Map<String, Long> parse(InputStream body, ObjLongConsumer<Region> action)
+            throws IOException {
+        return walk(body, parser -> region(parser, action));
+    }
+
+    /** Reads one element of a region list, at whose opening brace the parser stands. */
+    interface ElementReader {
+        void read(JsonParser parser) throws IOException;
+    }
+
+    static Map<String, Long> walk(InputStream body, ElementReader elements) throws IOException {
+        Map<String, Long> numbers = new HashMap<>();
         try (JsonParser parser = JSON.createParser(body)) {
             while (parser.nextToken() != null) {
-                if (parser.currentToken() == JsonToken.FIELD_NAME
-                        && parser.currentName().equals("regions")
-                        && parser.nextToken() == JsonToken.START_ARRAY) {
+                if (parser.currentToken() == JsonToken.VALUE_NUMBER_INT) {
+                    numbers.put(parser.currentName(), unsigned(parser));
+                } else if (parser.currentToken() == JsonToken.START_ARRAY
+                        && "regions".equals(parser.currentName())) {
                     while (parser.nextToken() == JsonToken.START_OBJECT) {
-                        region(parser, action);
+                        elements.read(parser);
                     }
                 }
             }
         } catch (IllegalArgumentException e) {
             throw invalid(e);
         }
+        return numbers;
     }
 
-    private static CtlException invalid(Exception cause) {
+    static CtlException invalid(Exception cause) {
         return new CtlException(
                 ExitCode.FAILED,
                 "invalid region in PD's response: " + cause.getMessage(),
@@ -161,14 +175,14 @@ public final class RegionScan {
                 cause);
     }
 
-    private static void region(JsonParser parser, ObjLongConsumer<Region> action)
-            throws IOException {
+    static void region(JsonParser parser, ObjLongConsumer<Region> action) throws IOException {
         long id = 0;
         long count = 1;
         long sizeMib = 0;
         long keys = 0;
         long written = 0;
         long read = 0;
+        long cpu = 0;
         Epoch epoch = new Epoch(0, 0);
         Bytes start = Bytes.EMPTY;
         Bytes end = Bytes.EMPTY;
@@ -188,6 +202,7 @@ public final class RegionScan {
                 case "approximate_keys" -> keys = parser.getValueAsLong();
                 case "written_bytes" -> written = unsigned(parser);
                 case "read_bytes" -> read = unsigned(parser);
+                case "cpu_usage" -> cpu = unsigned(parser);
                 case "epoch" -> epoch = epoch(parser);
                 case "start_key" -> start = Bytes.wrap(HexFormat.of().parseHex(parser.getText()));
                 case "end_key" -> end = Bytes.wrap(HexFormat.of().parseHex(parser.getText()));
@@ -206,14 +221,24 @@ public final class RegionScan {
         region.leader(leader == null || leader.id() == 0 && leader.storeId() == 0 ? null : leader);
         pending.forEach(region::pending);
         down.forEach(one -> region.down(one.peer(), one.seconds()));
-        region.epoch(epoch).flow(new RegionFlow(sizeMib, keys, written, 0, read, 0, 0, 0, 0));
+        region.epoch(epoch).flow(new RegionFlow(sizeMib, keys, written, 0, read, 0, 0, cpu, 0));
         action.accept(region.build(), count);
     }
 
     private static Epoch epoch(JsonParser parser) throws IOException {
-        Object epoch = Json.value(parser);
-        return new Epoch(
-                JsonNumbers.unsigned(epoch, "version"), JsonNumbers.unsigned(epoch, "conf_ver"));
+        long version = 0;
+        long confVer = 0;
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = parser.currentName();
+            if (parser.nextToken() != JsonToken.VALUE_NUMBER_INT) {
+                parser.skipChildren();
+            } else if (name.equals("version")) {
+                version = unsigned(parser);
+            } else if (name.equals("conf_ver")) {
+                confVer = unsigned(parser);
+            }
+        }
+        return new Epoch(version, confVer);
     }
 
     private static Region.DownPeer downPeer(JsonParser parser) throws IOException {

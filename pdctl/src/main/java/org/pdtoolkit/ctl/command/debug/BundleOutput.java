@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
 import org.pdtoolkit.ctl.bundle.BundleWriter;
+import org.pdtoolkit.ctl.cli.Spool;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.ErrorDetails;
 import org.pdtoolkit.ctl.client.GrpcReply;

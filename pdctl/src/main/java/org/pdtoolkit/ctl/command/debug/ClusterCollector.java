@@ -24,6 +24,7 @@ import org.pdtoolkit.ctl.cli.CommandNode.BundleUse;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.cli.Settings;
+import org.pdtoolkit.ctl.cli.Spool;
 import org.pdtoolkit.ctl.client.BodyReader;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.ctl.cli.Spool;
 import org.pdtoolkit.ctl.client.Endpoint;
 
 /**

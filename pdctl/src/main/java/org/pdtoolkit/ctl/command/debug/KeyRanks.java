@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.PriorityQueue;
 import java.util.TreeSet;
+import org.pdtoolkit.ctl.cli.Spool;
 
 /**
  * Replaces each key by its rank among all keys of a bundle, which reveals nothing but their order.

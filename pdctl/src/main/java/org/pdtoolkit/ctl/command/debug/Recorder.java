@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pdtoolkit.ctl.bundle.RequestKey;
+import org.pdtoolkit.ctl.cli.Spool;
 import org.pdtoolkit.ctl.client.BodyReader;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.GrpcReply;

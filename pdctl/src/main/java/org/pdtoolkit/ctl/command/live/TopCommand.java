@@ -46,7 +46,8 @@ public final class TopCommand {
                                 + " scheduling, stuck drains and leader evictions. A large"
                                 + " terminal adds history.",
                         "The fault tolerance is refreshed when a store changes its state, and"
-                                + " otherwise at most every 10 s.")
+                                + " otherwise at most every 10 s. The 500 hottest"
+                                + " regions of each kind are read.")
                 .about(
                         "Keys: q quits, s sorts, / filters, p pauses, ? shows help. The arrows"
                                 + " select a store. Enter lists its regions (the first 1,000 by"
@@ -66,7 +67,12 @@ public final class TopCommand {
             throw first.failure();
         }
         Connection patient = call.client(DETAIL_TIMEOUT).connection();
-        TopOverview overview = new TopOverview(first, patient, pause, call.names());
+        TopOverview overview =
+                new TopOverview(
+                        first,
+                        () -> patient.withEndpoints(poller.endpoints()),
+                        pause,
+                        call.names());
         if (console.tty().out() && !call.flag(ONCE)) {
             follow(call, poller, overview, pause);
             return;

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.model.ClusterState.Store;
 import org.pdtoolkit.ctl.render.Sections;
@@ -21,7 +22,7 @@ final class TopOverview implements TopView {
         READ
     }
 
-    private final Connection connection;
+    private final Supplier<Connection> connection;
     private final Duration interval;
     private final TableNames names;
     private final TopCursor cursor = new TopCursor();
@@ -31,7 +32,8 @@ final class TopOverview implements TopView {
     private TopFilter filter = TopFilter.NONE;
 
     /** The connection, the interval and the names are for the views that this one opens. */
-    TopOverview(TopSample first, Connection connection, Duration interval, TableNames names) {
+    TopOverview(
+            TopSample first, Supplier<Connection> connection, Duration interval, TableNames names) {
         this.names = names;
         this.sample = first;
         this.connection = connection;
@@ -94,7 +96,9 @@ final class TopOverview implements TopView {
     @Override
     public TopView open() {
         String id = cursor.pick(ids());
-        return id == null ? null : new TopStoreView(id, connection, interval, names.waiting());
+        return id == null
+                ? null
+                : new TopStoreView(id, connection.get(), interval, names.waiting());
     }
 
     @Override

@@ -27,6 +27,7 @@ import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
@@ -49,13 +50,17 @@ final class TopPoller {
     /** Asking every member costs more than the rest of a poll, above all on pd-server. */
     private static final Duration ASSESSMENT_INTERVAL = Duration.ofSeconds(5);
 
-    private final Connection connection;
+    private final Reconnector reconnector;
+    private volatile Connection connection;
+
+    /** Says which member is used instead of the given one; empty while that is used. */
+    private String rerouted = "";
 
     /** Does not wait for a leader, so that the screen shows when there is none. */
-    private final PdClient client;
+    private PdClient client;
 
     private final TsoMeter meter;
-    private final TopTolerance tolerance;
+    private TopTolerance tolerance;
     private List<MemberRow> known = List.of();
     private Optional<ClusterHealth> health = Optional.empty();
     private ClusterState assessed;
@@ -66,13 +71,38 @@ final class TopPoller {
         client = new PdClient(connection);
         tolerance = new TopTolerance(client);
         meter = new TsoMeter(connection);
+        reconnector =
+                new Reconnector(connection, note -> rerouted = note.replaceFirst("^note: ", ""));
+    }
+
+    /** Returns the addresses that are in use. Thread-safe. */
+    List<Endpoint> endpoints() {
+        return connection.endpoints();
+    }
+
+    /** Reads the state, from another member if the present one is gone or cut off. */
+    private ClusterState read() {
+        try {
+            return ClusterState.read(client);
+        } catch (CtlException e) {
+            Cancellation.check();
+            Connection other = reconnector.route(reconnector.given());
+            if (other.equals(connection)) {
+                throw e;
+            }
+            connection = other;
+            client = new PdClient(other);
+            tolerance = new TopTolerance(client);
+            return ClusterState.read(client);
+        }
     }
 
     /** Returns a sample, also if no member responds. Throws only if the poll is cancelled. */
     TopSample poll() {
         ClusterState state;
         try {
-            state = ClusterState.read(client);
+            state = read();
+            reconnector.learn(state.members());
         } catch (CtlException e) {
             Cancellation.check();
             assessed = null;
@@ -110,6 +140,9 @@ final class TopPoller {
         } catch (CtlException e) {
             Cancellation.check();
             alerts.add(new Alert(false, "alerts may be missing: " + e.getMessage()));
+        }
+        if (!rerouted.isEmpty()) {
+            alerts.add(new Alert(false, rerouted));
         }
         return new TopSample(
                 now(), state, null, known, rate, alerts, evicted, sites + tolerance.line(state));

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -55,6 +56,16 @@ public final class WaitCommand {
                                         "With --caught-up, pdctl connects to each"
                                                 + " member and checks that it has applied the log"
                                                 + " and loaded the regions."))
+                .with(
+                        limited(
+                                        "leader",
+                                        "Waits until a member is the leader.",
+                                        WaitCommand::leader,
+                                        "pdctl wait leader pd2")
+                                .argument("NAME", "the member name", CompletionSource.MEMBERS)
+                                .about(
+                                        "Transfers nothing. A higher leader priority"
+                                                + " takes effect within about a minute."))
                 .with(RestartWait.node())
                 .with(SchedulingWaits.idleNode())
                 .with(BalanceWait.node())
@@ -78,6 +89,23 @@ public final class WaitCommand {
         }
         int expected = count == null ? 0 : Integer.parseInt(count);
         await(call, client -> whyNotReady(client, expected, call.flag(CAUGHT_UP)));
+    }
+
+    private static void leader(Invocation call) {
+        String name = call.argument(0);
+        await(
+                call,
+                client -> {
+                    Members members = Members.read(client);
+                    if (!members.names().contains(name)) {
+                        return "there is no member named '" + name + "'";
+                    }
+                    if (members.leader().isEmpty()
+                            || !members.leader().equals(members.etcdLeader())) {
+                        return "there is no leader";
+                    }
+                    return members.leader().equals(name) ? "" : "the leader is " + members.leader();
+                });
     }
 
     private static String whyNotReady(PdClient client, int expected, boolean caughtUp) {

@@ -4,14 +4,23 @@ import java.time.Duration;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.Settings;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Differences;
+import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.text.Durations;
 
 /** {@code watch INTERVAL COMMAND...}: repeats a command until Ctrl-C. */
 public final class WatchCommand {
+    private static final int RUNS_PER_MEMBER_LIST = 30;
+    private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(2);
+
     private WatchCommand() {}
 
     public static CommandNode node() {
@@ -42,15 +51,23 @@ public final class WatchCommand {
                 "every " + interval + (seconds ? "s" : "") + ": " + String.join(" ", command);
         Console console = call.session().console();
         String before = null;
-        while (true) {
+        // The shell turns to another member by itself.
+        boolean follows = !call.session().interactive();
+        String[] rerouted = {""};
+        Reconnector reconnector =
+                new Reconnector(call.settings().connection(), note -> rerouted[0] = note + "\n");
+        for (long run = 0; ; run++) {
+            Settings settings =
+                    call.settings().at(reconnector.current(), call.settings().context());
             console.refreshSize();
             ExitCode[] result = new ExitCode[1];
             String now =
-                    console.captured(
-                            () -> result[0] = call.session().runWith(call.settings(), command));
+                    console.captured(() -> result[0] = call.session().runWith(settings, command));
             ExitCode exit = result[0];
             String marked = before == null ? now : Differences.marked(before, now, console.paint());
-            console.redraw(fitting(title + "\n\n" + marked, console), before == null);
+            console.redraw(
+                    fitting(title + "\n" + SafeText.lines(rerouted[0]) + "\n" + marked, console),
+                    before == null);
             before = now;
             // Keep watching through cluster errors, which may be temporary, but stop on a usage
             // error.
@@ -61,7 +78,20 @@ public final class WatchCommand {
             if (call.session().ended()) {
                 return;
             }
+            if (follows) {
+                follow(reconnector, exit, run);
+            }
             call.client().pause(Math.max(1, pause.toMillis()));
+        }
+    }
+
+    /** Learns the members now and then, and looks for another one after a failure. */
+    private static void follow(Reconnector reconnector, ExitCode exit, long run) {
+        if (exit != ExitCode.OK) {
+            reconnector.route(reconnector.given());
+        } else if (run % RUNS_PER_MEMBER_LIST == 0 || !reconnector.knowsMembers()) {
+            PdClient client = new PdClient(reconnector.current().withTimeout(MEMBERS_TIMEOUT));
+            reconnector.learn(Cancellation.orElse(() -> Members.read(client), null));
         }
     }
 

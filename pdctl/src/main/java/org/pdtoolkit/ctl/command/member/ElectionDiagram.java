@@ -21,7 +21,11 @@ final class ElectionDiagram {
     private static final int NAME_MAX = 12;
 
     /** One column: its time, its heading, and what each member did. */
-    private record Step(long millis, String heading, Map<String, String> cells) {}
+    private record Step(long millis, String heading, Map<String, String> cells, int times) {
+        Step(long millis, String heading, Map<String, String> cells) {
+            this(millis, heading, cells, 1);
+        }
+    }
 
     private ElectionDiagram() {}
 
@@ -42,6 +46,13 @@ final class ElectionDiagram {
             StringBuilder text = new StringBuilder();
             text.append(heading(margin, band, step -> step.millis() + " ms"));
             text.append(heading(margin, band, step -> paint.sanitize(step.heading())));
+            if (band.stream().anyMatch(step -> step.times() > 1)) {
+                text.append(
+                        heading(
+                                margin,
+                                band,
+                                step -> step.times() > 1 ? step.times() + " times" : ""));
+            }
             members.forEach(member -> text.append(lane(member, margin, band, paint)));
             bands.add(text);
         }
@@ -57,7 +68,9 @@ final class ElectionDiagram {
         if (!election.previous().isEmpty()) {
             steps.add(new Step(0, "", Map.of(election.previous(), "last heard")));
         }
-        for (ElectionRecord.Round round : election.rounds()) {
+        for (Map.Entry<ElectionRecord.Round, Integer> folded :
+                LeaderReasons.fold(election.rounds())) {
+            ElectionRecord.Round round = folded.getKey();
             Map<String, String> cells = new HashMap<>();
             round.votes()
                     .forEach(
@@ -66,7 +79,7 @@ final class ElectionDiagram {
                                             vote.voter(),
                                             vote.isAnswered() ? vote.result() : "silent"));
             cells.put(round.candidate(), "campaigns");
-            steps.add(new Step(end - round.beforeMillis(), round.kind(), cells));
+            steps.add(new Step(end - round.beforeMillis(), round.kind(), cells, folded.getValue()));
         }
         steps.add(
                 new Step(

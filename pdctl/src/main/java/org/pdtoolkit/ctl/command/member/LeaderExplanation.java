@@ -212,7 +212,7 @@ public record LeaderExplanation(
     @Override
     public String render(Screen screen, Colors paint) {
         StringBuilder text =
-                new StringBuilder(new Table(List.of(), leaders()).wrapped(screen.width(), paint));
+                new StringBuilder(new Table(List.of(), leaders()).wrapped(screen.columns(), paint));
         String winner = election == null ? pdLeader : election.leader();
         section(text, "Why " + winner, why, screen, paint);
         if (election != null) {

@@ -2,7 +2,9 @@ package org.pdtoolkit.ctl.command.member;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.model.ElectionRecord;
@@ -20,7 +22,14 @@ final class LeaderReasons {
         if (election.omittedRounds() > 0) {
             lines.add(Words.count(election.omittedRounds(), "earlier round") + " failed.");
         }
-        election.rounds().forEach(round -> lines.add(round.text() + "."));
+        fold(election.rounds())
+                .forEach(
+                        round ->
+                                lines.add(
+                                        round.getKey().text()
+                                                + (round.getValue() > 1
+                                                        ? " (" + round.getValue() + " times)."
+                                                        : ".")));
         if (!election.rounds().isEmpty()
                 && election.rounds().stream().noneMatch(round -> round.kind().equals("transfer"))) {
             lines.add(
@@ -144,5 +153,28 @@ final class LeaderReasons {
         return rounds.isEmpty()
                 ? "knows no leader, and waits for an election"
                 : "waits for a majority; last, " + rounds.get(rounds.size() - 1).text();
+    }
+
+    /** Returns the first of each kind of failed round with its number, and the last two rounds. */
+    static List<Map.Entry<ElectionRecord.Round, Integer>> fold(List<ElectionRecord.Round> rounds) {
+        Map<Object, Map.Entry<ElectionRecord.Round, Integer>> folded = new LinkedHashMap<>();
+        for (int i = 0; i < rounds.size(); i++) {
+            ElectionRecord.Round round = rounds.get(i);
+            Object kind =
+                    i >= rounds.size() - 2
+                            ? i
+                            : List.of(
+                                    round.kind(),
+                                    round.candidate(),
+                                    round.votes().stream()
+                                            .map(vote -> vote.voter() + " " + vote.result())
+                                            .sorted()
+                                            .toList());
+            folded.merge(
+                    kind,
+                    Map.entry(round, 1),
+                    (first, next) -> Map.entry(first.getKey(), first.getValue() + 1));
+        }
+        return List.copyOf(folded.values());
     }
 }

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
@@ -26,6 +27,7 @@ import org.pdtoolkit.ctl.model.ServerProgram;
 /** {@code member add}: adds a member to the Raft group and prints how to start it. */
 final class MemberAddition {
     private static final String LEARNER = "--learner";
+    private static final String IF_NOT_EXISTS = "--if-not-exists";
     private static final String METHOD = Membership.SERVICE + "MemberAdd";
     private static final String EXAMPLE = "pdctl member add pd4 http://10.0.1.14:2380 --learner";
 
@@ -45,6 +47,7 @@ final class MemberAddition {
                         "its advertised peer URLs, separated by commas",
                         List.of("http://", "https://"))
                 .flag(LEARNER, "add it without a vote, until 'member promote'")
+                .flag(IF_NOT_EXISTS, "succeed if this member is there with these peer URLs")
                 .about(
                         "A new voter counts towards the quorum before it has"
                                 + " started. A learner does not, so a wrong URL does no"
@@ -61,6 +64,16 @@ final class MemberAddition {
         List<String> urls = PeerUrls.parse(call.argument(1), EXAMPLE);
         boolean learner = call.flag(LEARNER);
         Membership before = Membership.read(call.client(), false);
+        Optional<Listed> same =
+                before.find(
+                        m ->
+                                (m.name().equals(name) || !m.started())
+                                        && Set.copyOf(m.peerUrls()).equals(Set.copyOf(urls)));
+        if (same.isPresent()
+                && (same.get().started() || call.flag(IF_NOT_EXISTS))
+                && isRepeat(call, name, same.get(), before)) {
+            return;
+        }
         List<PeerView.Peer> joiners = joiners(call.client(), before);
         joiners.forEach(joiner -> checkJoiner(call, joiner, name, urls));
         before = withoutFailed(before, joiners);
@@ -98,6 +111,40 @@ final class MemberAddition {
         ProtoMessage request = new ProtoMessage().with(2, learner ? 1 : 0);
         urls.forEach(url -> request.with(1, url));
         call.show(instructions(program, name, add(call, what, request, before), before));
+    }
+
+    /** Handles a member that is there already. Returns false if the list was out of date. */
+    private static boolean isRepeat(
+            Invocation call, String name, Listed member, Membership before) {
+        if (!call.flag(IF_NOT_EXISTS)) {
+            // A joining learner has advice of its own.
+            if (joiners(call.client(), before).stream()
+                    .anyMatch(peer -> peer.id().equals(member.id()))) {
+                return false;
+            }
+            throw new CtlException(
+                    ExitCode.REFUSED,
+                    "there is already a member named " + name + ", with these peer URLs",
+                    "nothing needs to be added; in a script, pass "
+                            + IF_NOT_EXISTS
+                            + ". If it has lost its"
+                            + " data, repair it with 'pd-node storage repair'");
+        }
+        if (Membership.read(call.client(), true).find(m -> m.id().equals(member.id())).isEmpty()) {
+            return false;
+        }
+        call.note(name + " was already added; nothing was changed");
+        Summary added = instructions(ServerProgram.of(call.client()), name, member, before);
+        call.show(
+                member.started()
+                        ? new Summary(
+                                name
+                                        + " is a member with id "
+                                        + MemberView.hex(member.id())
+                                        + ".\n",
+                                added.details())
+                        : added);
+        return true;
     }
 
     /** Returns the learners that added themselves. Only pd-node 0.4.0 and later mark them. */
@@ -178,8 +225,7 @@ final class MemberAddition {
             throw new CtlException(
                     ExitCode.REFUSED,
                     "there is already a member named " + name,
-                    "choose another name, or remove that member first: pdctl member delete name "
-                            + name);
+                    "choose another name; if " + name + " has moved, run 'pdctl member update'");
         }
         for (String url : urls) {
             boolean peer = member.peerUrls().contains(url);
@@ -187,8 +233,8 @@ final class MemberAddition {
                 throw new CtlException(
                         ExitCode.REFUSED,
                         url + " is the " + (peer ? "peer" : "client") + " URL of " + member.name(),
-                        "pass the new member's peer URL; to reuse this one, first run"
-                                + " 'pdctl member delete'");
+                        "pass the new member's own peer URL; 'pdctl member list' shows"
+                                + " the members");
             }
         }
     }

@@ -10,7 +10,9 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Response;
+import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
 
@@ -50,14 +52,16 @@ public final class MemberCommand {
         return CommandNode.command(
                         "leader_priority",
                         "Sets a member's leader priority.",
-                        MemberCommand::setPriority)
+                        call -> MemberRemoval.ifExists(call, MemberCommand::setPriority))
+                .flag(MemberRemoval.IF_EXISTS, "succeed if there is no such member")
                 .argument("NAME", "the member name", CompletionSource.MEMBERS)
                 .argument("N", "the priority; higher is preferred, default 0")
                 .dashedArguments()
                 .about(
                         "PD transfers the leadership to a member with a higher priority"
                                 + " within about a minute. Equal priorities cause no transfer."
-                                + " On a terminal, the command says who will lead, and by when.")
+                                + " On a terminal, the command says who will lead, and by when.",
+                        "On pd-node, a later member with the same name inherits the priority.")
                 .example("pdctl member leader_priority pd1 10");
     }
 
@@ -129,5 +133,13 @@ public final class MemberCommand {
                         + text
                         + "' is not a valid leader priority; expected a number, such as 10 or -1",
                 "for example: pdctl member leader_priority pd1 10");
+    }
+
+    /** Returns the names of the learners that have started. */
+    public static List<String> learnerNames(PdClient client) {
+        return Membership.read(client, false).members().stream()
+                .filter(member -> member.learner() && member.started())
+                .map(MemberReport.Listed::name)
+                .toList();
     }
 }

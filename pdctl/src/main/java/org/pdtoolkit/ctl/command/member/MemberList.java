@@ -11,6 +11,8 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 
@@ -72,5 +74,10 @@ record MemberList(PdClient client, MemberView view) implements TableView {
     @Override
     public Table table() {
         return view.table();
+    }
+
+    @Override
+    public String render(Screen screen, Colors paint) {
+        return view.render(screen, paint);
     }
 }

@@ -32,7 +32,7 @@ final class MemberPromotion {
                         "promote", "Makes a learner a voting member.", MemberPromotion::run)
                 .needsCluster()
                 .schema("success")
-                .argument("NAME", "the learner's name", CompletionSource.MEMBERS)
+                .argument("NAME", "the learner's name", CompletionSource.LEARNERS)
                 .option(Poller.WAIT, "DURATION", "how long to wait for it to catch up, default 2m")
                 .example("pdctl member promote pd4");
     }

@@ -1,7 +1,9 @@
 package org.pdtoolkit.ctl.command.member;
 
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -10,6 +12,7 @@ import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.Members;
 
 /**
@@ -25,6 +28,11 @@ final class MemberRemoval {
      */
     private static final String BARE_HEX = "(?=.*[a-fA-F])[0-9a-fA-F]{10,16}";
 
+    static final String IF_EXISTS = "--if-exists";
+
+    /** A server rejects removals until its peers have been connected for 5 seconds. */
+    private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private MemberRemoval() {}
 
     static CommandNode node() {
@@ -34,7 +42,7 @@ final class MemberRemoval {
                                 CommandNode.command(
                                                 "name",
                                                 "Removes a member by name.",
-                                                MemberRemoval::byName)
+                                                call -> ifExists(call, MemberRemoval::byName))
                                         .argument(
                                                 "NAME", "the member name", CompletionSource.MEMBERS)
                                         .example("pdctl member delete name pd3")))
@@ -43,7 +51,7 @@ final class MemberRemoval {
                                 CommandNode.command(
                                                 "id",
                                                 "Removes a member by id, even if it never started.",
-                                                MemberRemoval::byId)
+                                                call -> ifExists(call, MemberRemoval::byId))
                                         .argument(
                                                 "ID",
                                                 "the member id, in decimal or in hex as"
@@ -53,11 +61,43 @@ final class MemberRemoval {
 
     private static CommandNode withConfirmation(CommandNode node) {
         return Confirmation.flag(node)
+                .flag(IF_EXISTS, "succeed if there is no such member")
                 .about(
                         "The member's process exits and its data becomes unusable. To"
                                 + " add the member again, empty its data directory and join it as"
                                 + " a new member.",
                         "PD rejects a removal that could leave the cluster without a quorum.");
+    }
+
+    /** Runs an action, for which a missing member is no error under {@code --if-exists}. */
+    static void ifExists(Invocation call, Action action) {
+        try {
+            action.run(call);
+        } catch (CtlException e) {
+            if (e.exit() != ExitCode.NOT_FOUND || !call.flag(IF_EXISTS)) {
+                throw e;
+            }
+            call.note("there is no member " + call.argument(0) + "; nothing was changed");
+            call.success(Map.of());
+        }
+    }
+
+    /** A script that has just started a member would often be refused, so it waits a moment. */
+    private static void delete(Invocation call, String what, String path) {
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                call.client().delete(what, path);
+                return;
+            } catch (CtlException e) {
+                if (!call.flag(IF_EXISTS)
+                        || !e.is(Reason.UNHEALTHY_CLUSTER)
+                        || System.nanoTime() - start > SETTLE_NANOS) {
+                    throw e;
+                }
+            }
+            call.client().pause(500);
+        }
     }
 
     private static void byName(Invocation call) {
@@ -72,10 +112,10 @@ final class MemberRemoval {
                     name);
         }
         try {
-            call.client()
-                    .delete(
-                            "delete member " + name,
-                            "/pd/api/v1/members/name/" + ApiCommands.segment(name));
+            delete(
+                    call,
+                    "delete member " + name,
+                    "/pd/api/v1/members/name/" + ApiCommands.segment(name));
         } catch (CtlException e) {
             throw e.exit() == ExitCode.NOT_FOUND ? unknownName(call, name) : e;
         }
@@ -96,7 +136,7 @@ final class MemberRemoval {
                     typed);
         }
         try {
-            call.client().delete("delete member " + id, "/pd/api/v1/members/id/" + id);
+            delete(call, "delete member " + id, "/pd/api/v1/members/id/" + id);
         } catch (CtlException e) {
             throw e.exit() == ExitCode.NOT_FOUND ? unknownId(typed) : e;
         }

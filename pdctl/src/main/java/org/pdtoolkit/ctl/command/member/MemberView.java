@@ -19,6 +19,8 @@ import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 
@@ -72,6 +74,26 @@ record MemberView(String body, Supplier<MemberConditions> conditions) implements
                         header.subList(0, last),
                         rows.stream().map(row -> row.subList(0, last)).toList())
                 : new Table(header, rows);
+    }
+
+    /** Gives a problem the room of less important columns, so that each member has one line. */
+    @Override
+    public String render(Screen screen, Colors paint) {
+        Table table = table();
+        if (table.headings().contains("PROBLEM")) {
+            // Only its id can name a member that has not started.
+            boolean unnamed =
+                    Members.parse(body).members().stream()
+                            .anyMatch(member -> member.name().isEmpty());
+            table =
+                    table.fitting(
+                            screen.columns(),
+                            paint,
+                            "VERSION",
+                            unnamed ? "CLIENT URLS" : "ID (HEX)",
+                            "CLIENT URLS");
+        }
+        return table.text(screen.columns(), paint);
     }
 
     /** Returns a sentence for each release of the toolkit that the members run. */

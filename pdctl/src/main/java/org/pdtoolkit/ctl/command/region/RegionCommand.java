@@ -1,11 +1,12 @@
 package org.pdtoolkit.ctl.command.region;
 
-import java.util.Collections;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -13,12 +14,19 @@ import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.KeyArgument;
 import org.pdtoolkit.ctl.cli.TableOption;
+import org.pdtoolkit.ctl.cli.TabularResponse;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.keys.Keys;
+import org.pdtoolkit.ctl.model.RegionLists;
+import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.schedule.region.Region;
 
 /** {@code region}: looks up and lists regions. */
 public final class RegionCommand {
@@ -27,20 +35,10 @@ public final class RegionCommand {
     private static final String EXAMPLE = "pdctl region 2";
     private static final int SCAN = 1_024;
     private static final int TOP_DEFAULT = 16;
+    private static final int LIST_BYTES_MAX = 16 << 20;
+    private static final List<String> HISTOGRAMS = List.of("hist-size", "hist-keys");
     private static final List<String> CHECKS =
-            List.of(
-                    "miss-peer",
-                    "extra-peer",
-                    "down-peer",
-                    "learner-peer",
-                    "pending-peer",
-                    "offline-peer",
-                    "empty-region",
-                    "oversized-region",
-                    "undersized-region",
-                    "hist-size",
-                    "hist-keys");
-    private static final Set<String> HISTOGRAMS = Set.of("hist-size", "hist-keys");
+            Stream.concat(RegionFilters.CHECKS.stream(), HISTOGRAMS.stream()).toList();
     private static final List<String> PARTS = List.of("all", "leader", "learner", "pending");
     private static final List<String> FLOWS = List.of("byte", "query");
 
@@ -48,14 +46,27 @@ public final class RegionCommand {
 
     public static CommandNode node() {
         CommandNode node =
-                listing(
-                                CommandNode.command(
-                                                "region",
-                                                "Shows one region, or all.",
-                                                RegionCommand::show)
-                                        .readsBundle())
+                RegionListing.addFlags(
+                                listing(
+                                        CommandNode.command(
+                                                        "region",
+                                                        "Shows one region, or filters"
+                                                                + " and sorts all.",
+                                                        RegionCommand::show)
+                                                .readsBundle()))
+                        .about(
+                                "A region must pass all filters, and match one value"
+                                        + " of each comma-separated"
+                                        + " list. A row is the region's last"
+                                        + " heartbeat; on a terminal it also shows"
+                                        + " silent stores and a lost quorum. EPOCH is"
+                                        + " version.conf_ver, which"
+                                        + " splits and peer changes raise.")
                         .optional("ID", "the region id; default: all regions", List.of())
-                        .example(EXAMPLE, "pdctl region --table shop.orders")
+                        .example(
+                                "pdctl region --store 1 --sort write --limit 3 --wide",
+                                EXAMPLE,
+                                "pdctl region --table shop.orders --check no-quorum")
                         .with(key())
                         .with(keys())
                         .with(
@@ -119,10 +130,38 @@ public final class RegionCommand {
     static void regions(Invocation call, String path) {
         RegionsOfTable table = RegionsOfTable.read(call);
         if (table == null) {
-            call.show(RegionView.of(get(call, path).body(), call.names()));
+            showList(call, get(call, path).body(), null);
         } else {
             table.showPartOf(path, region -> true);
         }
+    }
+
+    /** Prints a list, and on a terminal how many of all regions it has. */
+    static void showList(Invocation call, String body, RegionOrder order) {
+        showList(call, body, order, regions -> "");
+    }
+
+    private static void showList(
+            Invocation call,
+            String body,
+            RegionOrder order,
+            Function<List<Region>, String> ending) {
+        RegionView.of(call, order).show(call, body);
+        if (call.isTableForPeople()) {
+            List<Region> regions =
+                    RegionScan.list(body).stream().filter(one -> one.id() != 0).toList();
+            long total = new RegionLists(call.failFastClient(), call.flag("--no-forward")).count();
+            call.session()
+                    .console()
+                    .note(RegionPrinter.summary(regions.size(), total) + ending.apply(regions));
+        }
+    }
+
+    static CtlException unknownStore(String id) {
+        return new CtlException(
+                ExitCode.NOT_FOUND,
+                "store " + id + " does not exist",
+                "'pdctl store' lists the stores");
     }
 
     private static void holes(Invocation call) {
@@ -133,8 +172,13 @@ public final class RegionCommand {
                         call.isForPeople()));
     }
 
-    private static void plain(Invocation call, String path) {
-        ApiCommands.show(call, get(call, path));
+    private static void histogram(Invocation call, String path) {
+        Response response = get(call, path);
+        if (call.isForPeople()) {
+            call.show(new TabularResponse(response.body(), Table::of));
+        } else {
+            ApiCommands.show(call, response);
+        }
     }
 
     private static String id(String text) {
@@ -143,17 +187,37 @@ public final class RegionCommand {
 
     private static void show(Invocation call) {
         List<String> arguments = call.arguments();
-        if (!call.flag(TableOption.FLAG) && arguments.isEmpty()) {
-            regions(call, REGIONS);
-        } else if (!call.flag(TableOption.FLAG)) {
+        boolean selects = call.flag(TableOption.FLAG) || RegionListing.hasFlags(call);
+        if (!arguments.isEmpty() && selects) {
+            throw CtlException.usage(
+                    (call.flag(TableOption.FLAG) ? "--table" : "the flags of the list")
+                            + " cannot be combined with a region id",
+                    "omit one of them");
+        } else if (!arguments.isEmpty()) {
             String id = id(arguments.get(0));
             showOne(call, "id/" + id, "region " + id + " does not exist");
-        } else if (arguments.isEmpty()) {
-            RegionsOfTable.read(call).showAll();
         } else {
-            throw CtlException.usage(
-                    "--table cannot be combined with a region id", "omit one of them");
+            // A bundle streams its list without the count.
+            String body =
+                    selects || call.settings().connection().isOffline() ? null : shortList(call);
+            if (body == null) {
+                RegionListing.run(call, RegionFilters.of(call));
+            } else {
+                showList(call, body, null);
+            }
         }
+    }
+
+    /**
+     * Returns PD's list of all regions as it is, or {@code null} if that is too long for the heap.
+     */
+    private static String shortList(Invocation call) {
+        byte[][] body = new byte[1][];
+        new RegionLists(call.client(), call.flag("--no-forward"))
+                .body(REGIONS, in -> body[0] = in.readNBytes(LIST_BYTES_MAX));
+        return body[0].length == LIST_BYTES_MAX
+                ? null
+                : new String(body[0], StandardCharsets.UTF_8);
     }
 
     private static CommandNode format(CommandNode node) {
@@ -188,7 +252,11 @@ public final class RegionCommand {
         if (body.matches("(?s)\\s*(null|\\{\\s*\"id\":\\s*0\\b).*")) {
             throw new CtlException(ExitCode.NOT_FOUND, missing, "'pdctl region' lists the regions");
         }
-        call.show(RegionView.of(body, call.names()));
+        RegionView view = RegionView.of(call, null);
+        view.show(call, body);
+        if (view.states() != null && call.isForPeople()) {
+            RegionDetail.show(call, RegionScan.list(body).get(0), view.states());
+        }
     }
 
     private static CommandNode keys() {
@@ -210,16 +278,28 @@ public final class RegionCommand {
         List<String> words = call.arguments();
         String format = call.option("--format");
         StringBuilder path = new StringBuilder(REGIONS).append("/key?");
+        byte[] end = words.size() > 1 ? KeyArgument.parse(call, words.get(1), format) : new byte[0];
         if (words.size() > 1) {
-            path.append("end_key=")
-                    .append(Keys.urlEncode(KeyArgument.parse(call, words.get(1), format)))
-                    .append('&');
+            path.append("end_key=").append(Keys.urlEncode(end)).append('&');
         }
         path.append("key=").append(Keys.urlEncode(KeyArgument.parse(call, words.get(0), format)));
         if (words.size() > 2) {
             path.append("&limit=").append(signedLimit(words.get(2)));
         }
-        regions(call, path.toString());
+        showList(
+                call,
+                get(call, path.toString()).body(),
+                null,
+                regions -> {
+                    Bytes reached =
+                            regions.isEmpty()
+                                    ? Bytes.EMPTY
+                                    : regions.get(regions.size() - 1).endKey();
+                    boolean more =
+                            !reached.isEmpty()
+                                    && (end.length == 0 || reached.compareTo(Bytes.wrap(end)) < 0);
+                    return more && !words.contains("-1") ? "; more follow with the LIMIT -1" : "";
+                });
     }
 
     /** Parses a limit of a key range scan, where a negative number means no limit. */
@@ -244,17 +324,17 @@ public final class RegionCommand {
             RegionsOfTable.read(call).showPages();
             return;
         }
-        String from = "";
+        RegionView view = RegionView.of(call, null);
+        Bytes from = Bytes.EMPTY;
         do {
-            byte[] key = Keys.parse(from, "hex");
-            String path = REGIONS + "/key?key=" + Keys.urlEncode(key) + "&limit=" + SCAN;
+            String path = REGIONS + "/key?key=" + Keys.urlEncode(from.toArray()) + "&limit=" + SCAN;
             String body = get(call, path).body();
-            List<?> regions = Json.list(Json.parse(body), "regions");
+            List<Region> regions = RegionScan.list(body);
             if (regions.isEmpty()) {
                 return;
             }
-            call.show(RegionView.of(body, call.names()));
-            from = Json.text(regions.get(regions.size() - 1), "end_key");
+            view.show(call, body);
+            from = regions.get(regions.size() - 1).endKey();
         } while (!from.isEmpty());
     }
 
@@ -265,7 +345,22 @@ public final class RegionCommand {
                                         "Lists the regions that fail a given check.",
                                         RegionCommand::checked)
                                 .readsBundle())
-                .argument("PROBLEM", "a check such as miss-peer, or hist-size or hist-keys", CHECKS)
+                .argument("PROBLEM", "one of the checks above", CHECKS)
+                .about(
+                        "miss-peer, extra-peer: fewer or more peers than the rules ask for."
+                                + " down-peer, pending-peer: the leader reports a peer"
+                                + " as down or lagging."
+                                + " learner-peer. offline-peer: a peer on a store that"
+                                + " is being removed."
+                                + " empty-region, oversized-region, undersized-region:"
+                                + " by the split and merge"
+                                + " settings.",
+                        "no-quorum: too many voters are on stopped stores. no-leader: that, or the"
+                                + " leader's store has stopped, or the first heartbeat is overdue."
+                                + " not-reported: this PD leader has had no heartbeat."
+                                + " isolation: more voters"
+                                + " share a zone, rack or host than necessary.",
+                        "hist-size and hist-keys count the regions by size and by keys.")
                 .optional("BOUND", "the histogram's bucket width, in MiB or keys", List.of())
                 .example("pdctl region check miss-peer", "pdctl region check hist-size 10");
     }
@@ -278,7 +373,9 @@ public final class RegionCommand {
                     "for example: pdctl region check miss-peer");
         }
         String path = REGIONS + "/check/" + problem;
-        if (call.flag(TableOption.FLAG)) {
+        if (!RegionFilters.SERVER_CHECKS.contains(problem) && !HISTOGRAMS.contains(problem)) {
+            RegionListing.run(call, RegionFilters.ofChecks(Set.of(problem)));
+        } else if (call.flag(TableOption.FLAG)) {
             if (HISTOGRAMS.contains(problem)) {
                 throw CtlException.usage(
                         "--table cannot be combined with " + problem,
@@ -288,10 +385,10 @@ public final class RegionCommand {
         } else if (HISTOGRAMS.contains(problem)) {
             String usual = problem.equals("hist-size") ? "10" : "10000";
             List<String> words = call.arguments();
-            plain(call, path + "?bound=" + (words.size() > 1 ? limit(words.get(1)) : usual));
+            histogram(call, path + "?bound=" + (words.size() > 1 ? limit(words.get(1)) : usual));
         } else {
             String body = get(call, path).body();
-            call.show(RegionView.of(body, call.names()));
+            showList(call, body, null);
             if (call.client().connection().isOffline()) {
                 noteIfCut(call, Json.parse(body));
             }
@@ -336,41 +433,47 @@ public final class RegionCommand {
         }
         String id = Ids.decimal(call.argument(0), "store id", "pdctl region store 1");
         String path = REGIONS + "/store/" + id + "?type=" + type;
+        if (call.isForPeople()) {
+            requireKnown(call, id);
+        }
         if (type.equals("all")) {
             regions(call, path);
             return;
         }
         // Older releases of PD ignore the type.
-        Predicate<Object> wanted = region -> hasPeer(region, id, type);
+        Predicate<Region> wanted = region -> hasPeer(region, Long.parseUnsignedLong(id), type);
         RegionsOfTable table = RegionsOfTable.read(call);
         if (table != null) {
             table.showPartOf(path, wanted);
             return;
         }
         String body = get(call, path).body();
-        List<?> all = Json.list(Json.parse(body), "regions");
-        List<?> kept = all.stream().filter(wanted).toList();
-        if (kept.size() < all.size()) {
-            body = Json.compact(new TreeMap<>(Map.of("count", kept.size(), "regions", kept)));
+        if (!RegionScan.list(body).stream().allMatch(wanted)) {
+            body = RegionLists.filtered(body, wanted);
         }
-        call.show(RegionView.of(body, call.names()));
+        showList(call, body, null);
     }
 
-    private static boolean hasPeer(Object region, String store, String type) {
-        List<?> peers =
-                switch (type) {
-                    case "leader" -> Collections.singletonList(Json.field(region, "leader"));
-                    case "pending" -> Json.list(region, "pending_peers");
-                    default ->
-                            Json.list(region, "peers").stream()
-                                    .filter(peer -> Json.text(peer, "role_name").equals("Learner"))
-                                    .toList();
-                };
-        return peers.stream()
-                .anyMatch(
-                        peer ->
-                                JsonNumbers.unsigned(peer, "store_id")
-                                        == Long.parseUnsignedLong(store));
+    /** Scripts get an empty list for an unknown store, as from pd-ctl. */
+    private static void requireKnown(Invocation call, String id) {
+        long store = Long.parseUnsignedLong(id);
+        if (Cancellation.orElse(
+                () ->
+                        StoreLiveness.read(call.client()).get(store) == null
+                                && RegionScan.list(get(call, REGIONS + "/store/" + id).body())
+                                        .isEmpty(),
+                false)) {
+            throw unknownStore(id);
+        }
+    }
+
+    private static boolean hasPeer(Region region, long store, String type) {
+        return switch (type) {
+            case "leader" -> region.leader() != null && region.leader().storeId() == store;
+            case "pending" ->
+                    region.pendingPeers().stream().anyMatch(peer -> peer.storeId() == store);
+            default -> region.peerOn(store) != null && region.peerOn(store).isLearner();
+        };
     }
 
     private static void top(CommandNode parent, String name, String summary, String route) {
@@ -389,9 +492,12 @@ public final class RegionCommand {
         String limit = words.isEmpty() ? null : limit(words.get(0));
         if (call.flag(TableOption.FLAG)) {
             RegionsOfTable.read(call)
-                    .showTop(route, limit == null ? TOP_DEFAULT : Long.parseLong(limit));
+                    .showTop(
+                            RegionOrder.ofRoute(route),
+                            limit == null ? TOP_DEFAULT : Long.parseLong(limit));
         } else {
-            regions(call, REGIONS + "/" + route + (limit == null ? "" : "?limit=" + limit));
+            String path = REGIONS + "/" + route + (limit == null ? "" : "?limit=" + limit);
+            showList(call, get(call, path).body(), RegionOrder.ofRoute(route));
         }
     }
 

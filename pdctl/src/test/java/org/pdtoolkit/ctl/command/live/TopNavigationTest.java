@@ -36,7 +36,7 @@ class TopNavigationTest {
     private final Connection connection =
             new Connection(Endpoint.parseList(pd.url()), "", "", "", LONG);
     private final TopOverview overview =
-            new TopOverview(sample(1, 0), connection, LONG, TableNames.NONE);
+            new TopOverview(sample(1, 0), () -> connection, LONG, TableNames.NONE);
     private final TopControls controls = new TopControls(overview);
 
     @AfterEach

@@ -63,7 +63,8 @@ class ElectionDiagramTest {
         String text = ElectionDiagram.draw(election(rounds), 80, Colors.NONE);
 
         assertTrue(text.lines().allMatch(line -> SafeText.width(line) <= 80), text);
-        assertEquals(16, text.split("campaigns", -1).length - 1, text);
+        assertEquals(3, text.split("campaigns", -1).length - 1, text);
+        assertTrue(text.contains("14 times"), text);
         assertFalse(text.contains("\u001b"), text);
     }
 }

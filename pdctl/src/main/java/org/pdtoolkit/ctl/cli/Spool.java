@@ -1,4 +1,4 @@
-package org.pdtoolkit.ctl.command.debug;
+package org.pdtoolkit.ctl.cli;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -32,7 +32,7 @@ import java.util.zip.Inflater;
  * <p>Thread-safe. A failure of the file is an {@link UncheckedIOException}, which distinguishes it
  * from the {@link IOException} of a member that does not respond.
  */
-final class Spool implements Closeable {
+public final class Spool implements Closeable {
     private static final int CHUNK_BYTES = 256 << 10;
 
     private final FileChannel file;
@@ -40,7 +40,7 @@ final class Spool implements Closeable {
 
     private record Chunk(long position, int storedBytes, int bytes) {}
 
-    Spool(Path directory) throws IOException {
+    public Spool(Path directory) throws IOException {
         file =
                 FileChannel.open(
                         Files.createTempFile(directory, ".pdctl-", ".spool"),
@@ -49,15 +49,22 @@ final class Spool implements Closeable {
                         StandardOpenOption.DELETE_ON_CLOSE);
     }
 
+    /** Creates a spool in {@code TMPDIR}, or else in Java's temporary directory. */
+    public static Spool inTemporaryDirectory() throws IOException {
+        String directory = System.getenv().getOrDefault("TMPDIR", "");
+        return new Spool(
+                Path.of(directory.isEmpty() ? System.getProperty("java.io.tmpdir") : directory));
+    }
+
     /** Stored data, which can be read any number of times. */
-    final class Data {
+    public final class Data {
         private final List<Chunk> chunks = new ArrayList<>();
 
-        long size() {
+        public long size() {
             return chunks.stream().mapToLong(Chunk::bytes).sum();
         }
 
-        InputStream open() {
+        public InputStream open() {
             Iterator<Chunk> rest = chunks.iterator();
             return new SequenceInputStream(
                     new Enumeration<InputStream>() {
@@ -73,7 +80,7 @@ final class Spool implements Closeable {
                     });
         }
 
-        String text() {
+        public String text() {
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             chunks.forEach(chunk -> all.writeBytes(read(chunk)));
             return all.toString(StandardCharsets.UTF_8);
@@ -81,7 +88,7 @@ final class Spool implements Closeable {
     }
 
     /** A stream that becomes {@link Data}. Not thread-safe. */
-    final class Output extends OutputStream {
+    public final class Output extends OutputStream {
         private final Data data = new Data();
         private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
 
@@ -103,17 +110,17 @@ final class Spool implements Closeable {
             buffer.reset();
         }
 
-        Data finish() {
+        public Data finish() {
             writeChunk();
             return data;
         }
     }
 
-    Output create() {
+    public Output create() {
         return new Output();
     }
 
-    Data store(String text) {
+    public Data store(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         Output output = create();
         output.write(bytes, 0, bytes.length);
@@ -121,7 +128,7 @@ final class Spool implements Closeable {
     }
 
     /** Stores at most the first {@code bytesMax} bytes of a stream. */
-    Data store(InputStream in, long bytesMax) throws IOException {
+    public Data store(InputStream in, long bytesMax) throws IOException {
         Output output = create();
         byte[] buffer = new byte[1 << 16];
         for (long left = bytesMax; left > 0; ) {

@@ -1,6 +1,7 @@
-package org.pdtoolkit.ctl.shell;
+package org.pdtoolkit.ctl.model;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,41 +13,46 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.MemberIdentity;
-import org.pdtoolkit.ctl.model.MemberReport;
-import org.pdtoolkit.ctl.model.Members;
 
 /**
- * Keeps the shell with its cluster. When the given addresses stop responding, it finds another
- * member that reports the same cluster id, and never falls back from TLS to plaintext.
+ * Keeps the shell, {@code top} and {@code watch} with their cluster. When the given addresses stop
+ * responding or are cut off from a quorum, it finds another member that reports the same cluster
+ * id, and never falls back from TLS to plaintext.
  *
  * <p>Not thread-safe; use only on the thread that runs commands.
  */
-final class Reconnector {
+public final class Reconnector {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** What a member is good for, the best first. */
+    private enum State {
+        SERVES,
+        CUT_OFF,
+        GONE
+    }
 
     private final Connection given;
     private final Consumer<String> note;
     private List<Endpoint> current;
     private Members known;
 
-    Reconnector(Connection given, Consumer<String> note) {
+    public Reconnector(Connection given, Consumer<String> note) {
         this.given = given;
         this.note = note;
         this.current = given.endpoints();
     }
 
-    Connection given() {
+    public Connection given() {
         return given;
     }
 
     /** Returns the connection to the members that responded last. */
-    Connection current() {
+    public Connection current() {
         return current.equals(given.endpoints()) ? given : given.withEndpoints(current);
     }
 
     /** Remembers the members, unless they are of another cluster that has taken an address. */
-    void learn(Members members) {
+    public void learn(Members members) {
         if (members != null
                 && members.hasClusterId()
                 && (known == null || known.clusterId().equals(members.clusterId()))) {
@@ -54,21 +60,33 @@ final class Reconnector {
         }
     }
 
+    public boolean knowsMembers() {
+        return known != null;
+    }
+
     /** Returns the connection for a command, at another member if the given one is gone. */
-    Connection route(Connection wanted) {
+    public Connection route(Connection wanted) {
         if (known == null || wanted.isOffline() || !wanted.endpoints().equals(given.endpoints())) {
             return wanted;
         }
         Map<Endpoint, String> others = others();
-        if (!others.isEmpty() && !responds()) {
+        State own = others.isEmpty() ? State.SERVES : state(current);
+        if (own != State.SERVES) {
             List<Endpoint> candidates = List.copyOf(others.keySet());
-            int found = ParallelReads.map(candidates, this::isOfThisCluster).indexOf(true);
-            if (found >= 0) {
-                Endpoint next = candidates.get(found);
+            List<State> states =
+                    ParallelReads.map(
+                            candidates,
+                            one -> isOfThisCluster(one) ? state(List.of(one)) : State.GONE);
+            State best = Collections.min(states);
+            if (best.compareTo(own) < 0) {
+                Endpoint next = candidates.get(states.indexOf(best));
                 note.accept(
-                        "note: %s does not respond; now using %s at %s"
+                        "note: %s %s; now using %s at %s"
                                 .formatted(
                                         current.get(0).authority(),
+                                        own == State.GONE
+                                                ? "does not respond"
+                                                : "is cut off from the leader",
                                         others.get(next),
                                         next.authority()));
                 current = List.of(next);
@@ -94,9 +112,32 @@ final class Reconnector {
         return endpoint.base().startsWith("https:");
     }
 
-    private boolean responds() {
+    /** Returns whether the addresses respond, but none is in contact with a leader and a quorum. */
+    public static boolean isCutOff(Connection connection) {
+        return !connection.isOffline()
+                && new Reconnector(connection, note -> {}).state(connection.endpoints())
+                        == State.CUT_OFF;
+    }
+
+    private State state(List<Endpoint> endpoints) {
         try {
-            probe(current).getLocal("ping", "/pd/api/v1/ping");
+            probe(endpoints).getLocal("confirm the quorum", Discovery.LINEARIZABLE_READ);
+            return State.SERVES;
+        } catch (CtlException e) {
+            Cancellation.check();
+            return switch (e.exit()) {
+                case CANNOT_CONNECT -> State.GONE;
+                case NO_LEADER -> State.CUT_OFF;
+                // The read also waits while the member still takes itself for the leader.
+                case UNKNOWN_OUTCOME -> responds(endpoints) ? State.CUT_OFF : State.GONE;
+                default -> State.SERVES;
+            };
+        }
+    }
+
+    private boolean responds(List<Endpoint> endpoints) {
+        try {
+            probe(endpoints).getLocal("ping", "/pd/api/v1/ping");
             return true;
         } catch (CtlException e) {
             Cancellation.check();

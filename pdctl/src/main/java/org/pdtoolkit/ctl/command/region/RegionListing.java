@@ -1,0 +1,318 @@
+package org.pdtoolkit.ctl.command.region;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.TableOption;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.model.RegionLists;
+import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.ctl.model.RegionStates;
+import org.pdtoolkit.ctl.render.Format;
+import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.ctl.tidb.TableRanges;
+import org.pdtoolkit.schedule.outage.IsolationCheck;
+import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Region;
+
+/**
+ * {@code region} without an id: selects, sorts and prints regions. The filters run in pdctl, so
+ * they also work on pd-server and on a bundle. The server's lists narrow the download where they
+ * can.
+ */
+final class RegionListing {
+    private static final String SORT = "--sort";
+    private static final String LIMIT = "--limit";
+    private static final String WIDE = "--wide";
+    private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(60);
+    private static final int PROGRESS_REGIONS = 200_000;
+
+    /** The longest top list that PD returns. */
+    private static final int TOP_MAX = 10_240;
+
+    private final Invocation call;
+    private final RegionFilters filters;
+    private final RegionOrder order;
+    private final long limit;
+    private final RegionLists lists;
+    private final TableRanges table;
+
+    /** The regions that PD's lists of the checks have. */
+    private final Set<Long> failed = new HashSet<>();
+
+    private RegionStates states;
+    private IsolationCheck isolation;
+    private boolean reportsAreDue;
+    private long examined;
+    private long unreported;
+
+    /** Whether all regions were examined, or only enough for the limit. */
+    private boolean complete = true;
+
+    private RegionListing(Invocation call, RegionFilters filters) {
+        this.call = call;
+        this.filters = filters;
+        order = order(call.option(SORT));
+        limit = limit(call);
+        table = TableOption.read(call);
+        lists = new RegionLists(call.client(SCAN_TIMEOUT), call.flag("--no-forward"));
+    }
+
+    static CommandNode addFlags(CommandNode node) {
+        return RegionFilters.addTo(node)
+                .option(
+                        SORT,
+                        "BY",
+                        "size, keys, write, read, cpu, version or confver",
+                        RegionOrder.words())
+                .option(
+                        LIMIT,
+                        "N",
+                        "only the first N; default: 10000 on a terminal, else all",
+                        List.of("10", "100"))
+                .flag(WIDE, "add the address of the leader");
+    }
+
+    /** Returns whether the command has a filter other than {@code --table}, or sorts or limits. */
+    static boolean hasFlags(Invocation call) {
+        return hasFilter(call) || Stream.of(SORT, LIMIT, WIDE).anyMatch(call::flag);
+    }
+
+    private static boolean hasFilter(Invocation call) {
+        return RegionFilters.FLAGS.stream().anyMatch(call::flag);
+    }
+
+    static void run(Invocation call, RegionFilters filters) {
+        RegionListing listing = new RegionListing(call, filters);
+        try (RegionSorter sorter =
+                new RegionSorter(listing.order, listing.limit, RegionSorter.MEMORY_BYTES)) {
+            listing.show(sorter);
+        } catch (IOException | UncheckedIOException e) {
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    "cannot keep the regions in a temporary file: " + e.getMessage(),
+                    "set TMPDIR to a directory with more space, or add a filter or --limit",
+                    e);
+        }
+    }
+
+    private static RegionOrder order(String text) {
+        if (text != null && !RegionOrder.words().contains(text)) {
+            throw CtlException.usage(
+                    "invalid --sort '"
+                            + text
+                            + "': expected "
+                            + String.join(", ", RegionOrder.words()),
+                    "for example: pdctl region --sort write --limit 3");
+        }
+        return text == null ? null : RegionOrder.valueOf(text.toUpperCase(Locale.ROOT));
+    }
+
+    private static long limit(Invocation call) {
+        String text = call.option(LIMIT);
+        if (text != null && !text.matches("[1-9]\\d{0,8}")) {
+            throw CtlException.usage(
+                    "invalid --limit '" + text + "': expected a positive number",
+                    "for example: pdctl region --limit 100");
+        }
+        return text != null
+                ? Long.parseLong(text)
+                : call.isForPeople() ? RegionPrinter.PART_REGIONS : Long.MAX_VALUE;
+    }
+
+    private void show(RegionSorter sorter) {
+        boolean asked = hasFlags(call) || !filters.checks().isEmpty();
+        long total = asked || call.session().console().tty().err() ? lists.count() : -1;
+        prepare();
+        select(sorter, total);
+        RegionView view =
+                asked && (call.isForPeople() || call.settings().format() == Format.TABLE)
+                        ? RegionView.withStates(call, order, call.flag(WIDE))
+                        : RegionView.of(call, null);
+        long shown = Math.min(limit, sorter.offered());
+        new RegionPrinter(call, view).print(shown, sorter.finish());
+        if (unreported > 0 && filters.needsHeartbeats()) {
+            call.note(
+                    "the PD leader has no heartbeat yet of "
+                            + Words.count(unreported, "region")
+                            + "; '--check not-reported' lists them");
+        }
+        if (asked || call.session().console().tty().err()) {
+            String more =
+                    sorter.offered() > shown && complete
+                            ? (sorter.offered() - shown) + " more follow"
+                            : "more follow";
+            call.session()
+                    .console()
+                    .note(
+                            RegionPrinter.summary(shown, total)
+                                    + (sorter.offered() > shown
+                                            ? "; " + more + " with a higher --limit"
+                                            : ""));
+        }
+    }
+
+    /** Reads what the filters need besides the regions, and rejects unknown stores. */
+    private void prepare() {
+        List<Long> named =
+                Stream.of(filters.stores(), filters.notStores(), filters.leaders())
+                        .flatMap(Set::stream)
+                        .toList();
+        if (named.isEmpty() && RegionFilters.SERVER_CHECKS.containsAll(filters.checks())) {
+            return;
+        }
+        states = RegionStates.read(call.client());
+        for (long id : named) {
+            if (states.stores().get(id) == null) {
+                requirePeers(id);
+            }
+        }
+        reportsAreDue =
+                filters.checks().contains(RegionFilters.NO_LEADER)
+                        && states.reportsAreDue(call.client());
+        if (filters.checks().contains(RegionFilters.ISOLATION)) {
+            isolation =
+                    new IsolationCheck(states.facts(), RegionStates.locationLabels(call.client()));
+            if (!isolation.hasLocations()) {
+                call.note(
+                        "isolation was not checked: the stores' labels and addresses"
+                                + " give one location");
+            }
+        }
+    }
+
+    /**
+     * After a restore or an unsafe recovery, regions can have peers on a store without a record.
+     */
+    private void requirePeers(long store) {
+        boolean[] found = {false};
+        lists.read(
+                storePath(store),
+                region -> {
+                    found[0] = true;
+                    return false;
+                },
+                listed -> {});
+        if (!found[0]) {
+            throw RegionCommand.unknownStore(Long.toUnsignedString(store));
+        }
+    }
+
+    private static String storePath(long store) {
+        return RegionCommand.REGIONS + "/store/" + Long.toUnsignedString(store);
+    }
+
+    private void select(RegionSorter sorter, long total) {
+        List<String> checkPaths =
+                filters.checks().stream()
+                        .filter(RegionFilters.SERVER_CHECKS::contains)
+                        .map(check -> RegionCommand.REGIONS + "/check/" + check)
+                        .toList();
+        if (!checkPaths.isEmpty() && checkPaths.size() == filters.checks().size()) {
+            fromLists(checkPaths, region -> passes(region) && sorter.offer(region), sorter);
+            return;
+        }
+        checkPaths.forEach(
+                path ->
+                        noteIfCut(
+                                lists.read(
+                                        path,
+                                        region -> {
+                                            failed.add(region.id());
+                                            return false;
+                                        },
+                                        listed -> {})));
+        Predicate<Region> wanted = region -> passes(region) && failsCheck(region);
+        Set<Long> stores = filters.leaders().isEmpty() ? filters.stores() : filters.leaders();
+        if (table == null && !stores.isEmpty() && 2 * regionsOn(stores) <= total) {
+            fromLists(
+                    stores.stream().map(RegionListing::storePath).toList(),
+                    wanted.and(sorter::offer),
+                    sorter);
+        } else if (order != null && limit < TOP_MAX && table == null && !hasFilter(call)) {
+            complete = false;
+            fromLists(
+                    List.of(RegionCommand.REGIONS + "/" + order.route + "?limit=" + (limit + 1)),
+                    sorter::offer,
+                    sorter);
+        } else {
+            lists.pages(
+                    table == null ? List.of(KeySpan.ALL) : table.spans(),
+                    wanted,
+                    (page, size) -> onPage(page, size, sorter, total));
+        }
+    }
+
+    private long regionsOn(Set<Long> stores) {
+        return stores.stream()
+                .map(states.stores()::get)
+                .mapToLong(store -> store == null ? 0 : store.regionCount())
+                .sum();
+    }
+
+    private void fromLists(List<String> paths, Predicate<Region> wanted, RegionSorter sorter) {
+        Set<Long> seen = new HashSet<>();
+        for (String path : paths) {
+            noteIfCut(
+                    lists.read(
+                            path,
+                            region -> seen.add(region.id()) && wanted.test(region),
+                            sorter::add));
+        }
+    }
+
+    private void noteIfCut(long missing) {
+        if (missing > 0) {
+            call.note(
+                    "the result is incomplete: the bundle lacks "
+                            + Words.count(missing, "region")
+                            + " of a check's list");
+        }
+    }
+
+    private boolean onPage(
+            List<RegionLists.Listed> page, int size, RegionSorter sorter, long total) {
+        page.stream().filter(listed -> sorter.offer(listed.region())).forEach(sorter::add);
+        boolean due = (examined + size) / PROGRESS_REGIONS > examined / PROGRESS_REGIONS;
+        examined += size;
+        if (due && call.session().console().tty().err()) {
+            call.note("read " + RegionPrinter.summary(examined, total));
+        }
+        complete = order != null || sorter.offered() <= limit || examined == total;
+        return order != null || sorter.offered() <= limit;
+    }
+
+    private boolean passes(Region region) {
+        boolean inTable = table == null || table.overlaps(region.span());
+        unreported += inTable && !RegionScan.isReported(region) ? 1 : 0;
+        return inTable && filters.accepts(region);
+    }
+
+    private boolean failsCheck(Region region) {
+        Set<String> checks = filters.checks();
+        if (checks.isEmpty()
+                || failed.contains(region.id())
+                || (isolation != null && isolation.fails(region))) {
+            return true;
+        }
+        boolean leaderless = checks.contains(RegionFilters.NO_LEADER);
+        if (checks.contains(RegionFilters.NOT_REPORTED) && !RegionScan.isReported(region)) {
+            return true;
+        }
+        return switch (states.of(region).state()) {
+            case NO_QUORUM -> leaderless || checks.contains(RegionFilters.NO_QUORUM);
+            case NO_LEADER -> leaderless;
+            case NOT_REPORTED -> reportsAreDue;
+            case DEGRADED, HEALTHY -> false;
+        };
+    }
+}
