@@ -33,7 +33,7 @@ import org.pdtoolkit.net.tls.TlsFiles;
 class ConfigCompatibilityTest {
     @Test
     void everyIgnoredFlagIsListedAsADifference() throws IOException {
-        String page = Files.readString(Path.of("../docs/DIFFERENCES.md"));
+        String page = Files.readString(Path.of("../docs/DEVIATIONS.md"));
         assertEquals(
                 List.of(),
                 UnimplementedOptions.etcdFlags().stream()

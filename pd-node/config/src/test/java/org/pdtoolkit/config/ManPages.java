@@ -229,7 +229,9 @@ final class ManPages {
                         + " security.encryption.data\\-encryption\\-method is rejected unless it"
                         + " is empty or plaintext. Unknown keys are ignored with a warning.");
         page.section("EXAMPLE");
-        page.example(example().lines().toArray(String[]::new));
+        page.text(
+                "The packages install /etc/pd-node/pd-node.toml, which lists every key"
+                        + " with its default.");
         page.section("SEE ALSO");
         page.line(".BR pd-node (8)");
         return page.page.toString();
