@@ -222,7 +222,7 @@ public final class Scheduling {
         Region before = regions.get(report.id());
         RegionChange change =
                 regions.needsUpdate(region, flowUnit()) || peerBecomesLost(before, region)
-                        ? new RegionChange(region, before, regions.put(region), null)
+                        ? update(region, before)
                         : RegionChange.none(before);
         maintenance.onRegionHeartbeat(region);
         // The region cache is already updated, so catch exceptions from the remaining steps: the
@@ -249,6 +249,14 @@ public final class Scheduling {
             schedulers.ledByWitness(region);
         }
         return change;
+    }
+
+    private RegionChange update(Region report, Region cached) {
+        RegionIndex regions = cluster.regions();
+        Region before = regions.updateFlow(report);
+        return before != null
+                ? new RegionChange(cached, before, List.of(), null)
+                : new RegionChange(report, cached, regions.put(report), null);
     }
 
     /** The cache ignores a growing down time, but a repair may wait for this very heartbeat. */

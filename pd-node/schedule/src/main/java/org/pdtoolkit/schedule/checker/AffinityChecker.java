@@ -224,7 +224,7 @@ final class AffinityChecker {
         for (Region neighbour : neighbours(region)) {
             if (neighbour != null
                     && canMergeInto(neighbour, region, group, mib)
-                    && (target == null || neighbour.flow().sizeMib() < target.flow().sizeMib())) {
+                    && (target == null || neighbour.sizeMib() < target.sizeMib())) {
                 target = neighbour;
             }
         }
@@ -268,8 +268,8 @@ final class AffinityChecker {
                 && group.matches(neighbour)
                 && neighbour.healthy()
                 && !recentlyMerged(neighbour)
-                && region.flow().sizeMib() + neighbour.flow().sizeMib() <= mib
-                && region.flow().keys() + neighbour.flow().keys() <= mib * RegionSizes.KEYS_PER_MIB
+                && region.sizeMib() + neighbour.sizeMib() <= mib
+                && region.keys() + neighbour.keys() <= mib * RegionSizes.KEYS_PER_MIB
                 && MergeEligibility.adjoin(cluster, region, neighbour)
                 && wellPlaced(neighbour);
     }

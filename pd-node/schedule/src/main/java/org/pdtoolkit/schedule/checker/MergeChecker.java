@@ -63,12 +63,12 @@ final class MergeChecker {
             return List.of();
         }
         long targetMax = Math.max(TARGET_MIB, TARGET_FACTOR * cluster.regionSizes().maxMib());
-        if (target.flow().sizeMib() > targetMax) {
+        if (target.sizeMib() > targetMax) {
             trail.onSkipped(NAME, Reason.REGION_TOO_LARGE, target.id(), 0);
             return List.of();
         }
-        long mib = region.flow().sizeMib() + target.flow().sizeMib();
-        long keys = region.flow().keys() + target.flow().keys();
+        long mib = region.sizeMib() + target.sizeMib();
+        long keys = region.keys() + target.keys();
         if (cluster.regionSizes().splitsOffSmallPart(mib, keys, smallMib(), smallKeys())) {
             trail.onSkipped(NAME, Reason.REGION_TOO_LARGE_AFTER_MERGE, region.id(), 0);
             return List.of();
@@ -101,7 +101,7 @@ final class MergeChecker {
         if (region.leader() == null) {
             return Reason.REGION_NO_LEADER;
         }
-        if (region.flow().sizeMib() > smallMib() || region.flow().keys() > smallKeys()) {
+        if (region.sizeMib() > smallMib() || region.keys() > smallKeys()) {
             return Reason.REGION_TOO_LARGE;
         }
         return checkRegionState(region);
@@ -137,9 +137,7 @@ final class MergeChecker {
             return next;
         }
         Region previous = eligibleNeighbour(region, cluster.regions().previous(region), trail);
-        boolean smaller =
-                next == null
-                        || (previous != null && previous.flow().sizeMib() < next.flow().sizeMib());
+        boolean smaller = next == null || (previous != null && previous.sizeMib() < next.sizeMib());
         return smaller ? previous : next;
     }
 

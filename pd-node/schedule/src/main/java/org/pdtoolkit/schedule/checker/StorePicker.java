@@ -256,7 +256,7 @@ final class StorePicker {
     }
 
     private double regionMib() {
-        return Math.max(1, region.flow().sizeMib());
+        return Math.max(1, region.sizeMib());
     }
 
     /** Returns the difference in size from a store that balancing would not tolerate. */

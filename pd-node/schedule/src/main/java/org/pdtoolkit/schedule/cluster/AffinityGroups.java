@@ -303,8 +303,8 @@ public final class AffinityGroups {
         long most = (mib + SPARE_MIB) * SPLIT_FACTOR;
         return mib != 0
                 && cluster.settings().count(Setting.AFFINITY_SCHEDULE_LIMIT) != 0
-                && region.flow().sizeMib() < most
-                && region.flow().keys() < most * RegionSizes.KEYS_PER_MIB
+                && region.sizeMib() < most
+                && region.keys() < most * RegionSizes.KEYS_PER_MIB
                 && excludesFromBalancing(region);
     }
 

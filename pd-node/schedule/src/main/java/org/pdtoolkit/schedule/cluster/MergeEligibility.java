@@ -23,7 +23,7 @@ public final class MergeEligibility {
 
     /** Returns whether the region holds no data. PD rounds such a region's size up to 1 MiB. */
     public static boolean isEmpty(Region region) {
-        return region.flow().sizeMib() <= 1;
+        return region.sizeMib() <= 1;
     }
 
     /**

@@ -27,7 +27,7 @@ import org.pdtoolkit.schedule.store.Store;
  * query scans a snapshot of all regions, without blocking the cluster.
  *
  * <p>Create an instance on the "regions" thread, which takes constant time. The instance is then
- * immutable and thread-safe.
+ * thread-safe.
  */
 public final class RegionStateCounts {
     private static final long EMPTY_MIB = 1;
@@ -189,8 +189,8 @@ public final class RegionStateCounts {
     }
 
     private boolean is(Condition condition, Region region) {
-        long mib = region.flow().sizeMib();
-        long keys = region.flow().keys();
+        long mib = region.sizeMib();
+        long keys = region.keys();
         return switch (condition) {
             case MISS_PEER -> region.peers().size() < wantedPeers(region);
             case EXTRA_PEER -> region.peers().size() > wantedPeers(region);

@@ -124,7 +124,7 @@ public final class Forecast {
         List<Bytes> ends = new ArrayList<>(cluster.rules().splitKeys(region.span()));
         ends.add(region.endKey());
         // PD does not know how the data is distributed within a region.
-        RegionFlow flow = RegionFlow.ofSize(Math.max(1, region.flow().sizeMib() / ends.size()), 0);
+        RegionFlow flow = RegionFlow.ofSize(Math.max(1, region.sizeMib() / ends.size()), 0);
         Bytes start = region.startKey();
         for (Bytes end : ends) {
             Region part = region.toBuilder().span(new KeySpan(start, end)).flow(flow).build();

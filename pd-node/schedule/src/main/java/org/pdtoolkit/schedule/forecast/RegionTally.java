@@ -21,7 +21,7 @@ public final class RegionTally {
     void add(Region region, int peerCount, double weight) {
         count += weight;
         peers += weight * peerCount;
-        sizeMib += weight * peerCount * region.flow().sizeMib();
+        sizeMib += weight * peerCount * region.sizeMib();
         examples.add(region.id());
         if (examples.size() > EXAMPLES_MAX) {
             examples.pollLast();

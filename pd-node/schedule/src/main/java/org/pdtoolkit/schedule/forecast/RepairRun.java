@@ -219,7 +219,7 @@ final class RepairRun {
         if (!region.healthy() || !fit.satisfied()) {
             return null;
         }
-        long mib = region.flow().sizeMib();
+        long mib = region.sizeMib();
         double lowest = StoreScores.region(cluster, source, -mib);
         Store target = null;
         for (Store store : cluster.stores().all()) {

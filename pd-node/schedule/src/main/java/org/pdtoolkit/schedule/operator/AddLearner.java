@@ -49,7 +49,7 @@ public record AddLearner(Peer peer, long sender, boolean light) implements Step 
 
     @Override
     public void influence(Region region, Influence sum) {
-        long mib = region.flow().sizeMib();
+        long mib = region.sizeMib();
         if (peer.witness()) {
             sum.add(peer.storeId(), StoreInfluence.ofWitnesses(1));
             sum.add(peer.storeId(), StoreInfluence.ofRegions(1, 0));

@@ -32,7 +32,7 @@ final class InfluenceSums {
             return step == operator.currentStep()
                     && epoch.equals(region.epoch())
                     && Objects.equals(leader, region.leader())
-                    && mib == region.flow().sizeMib();
+                    && mib == region.sizeMib();
         }
     }
 
@@ -53,7 +53,7 @@ final class InfluenceSums {
         if (before == null || !before.counted(operator, region)) {
             remove(operator);
             Influence ahead = operator.unfinishedInfluence(region);
-            long mib = region.flow().sizeMib();
+            long mib = region.sizeMib();
             parts.put(
                     operator,
                     new Part(operator.currentStep(), region.epoch(), region.leader(), mib, ahead));

@@ -91,7 +91,7 @@ public final class Operator {
         this.brief = brief;
         this.regionId = region.id();
         this.epoch = region.epoch();
-        this.sizeMib = region.flow().sizeMib();
+        this.sizeMib = region.sizeMib();
         this.steps = List.copyOf(steps);
         this.timeoutMillis = timeoutMillis;
         this.createdAt = now;
@@ -101,7 +101,7 @@ public final class Operator {
     }
 
     private static long timeout(List<Step> steps, Region region) {
-        return steps.stream().mapToLong(s -> s.timeoutMillis(region.flow().sizeMib())).sum();
+        return steps.stream().mapToLong(s -> s.timeoutMillis(region.sizeMib())).sum();
     }
 
     /**

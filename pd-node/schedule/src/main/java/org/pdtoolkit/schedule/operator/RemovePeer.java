@@ -60,7 +60,7 @@ public record RemovePeer(Peer peer, boolean light, boolean fromDownStore) implem
             sum.add(peer.storeId(), StoreInfluence.ofRegions(-1, 0));
             return;
         }
-        long mib = region.flow().sizeMib();
+        long mib = region.sizeMib();
         sum.add(peer.storeId(), StoreInfluence.ofRegions(-1, -mib));
         if (!light) {
             long counted = fromDownStore ? Math.min(mib, StoreLimits.SMALL_REGION_MIB) : mib;

@@ -58,7 +58,7 @@ public record SwitchWitnesses(List<Peer> peers, long sender, boolean batch) impl
 
     @Override
     public void influence(Region region, Influence sum) {
-        long mib = region.flow().sizeMib();
+        long mib = region.sizeMib();
         long cost = Influence.peerCost(mib);
         for (Peer peer : peers) {
             int sign = peer.witness() ? 1 : -1;

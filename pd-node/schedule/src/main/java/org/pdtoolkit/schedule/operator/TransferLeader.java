@@ -71,7 +71,7 @@ public record TransferLeader(long from, long to, List<Long> any) implements Step
 
     @Override
     public void influence(Region region, Influence sum) {
-        long mib = region.flow().sizeMib();
+        long mib = region.sizeMib();
         sum.add(from, StoreInfluence.ofLeaders(-1, -mib));
         sum.add(to, StoreInfluence.ofLeaders(1, mib));
     }

@@ -8,8 +8,9 @@ import org.pdtoolkit.bytes.Bytes;
 /**
  * A region as last reported by its leader, or as loaded from disk.
  *
- * <p>Immutable and thread-safe. The cache may hold a million instances, so every field costs
- * memory.
+ * <p>Thread-safe, and immutable except for the {@link #flow}, which the cache overwrites. Read it
+ * once where it must not change, as in a sort. The cache may hold millions of instances, so every
+ * field costs memory.
  */
 public final class Region {
     /**
@@ -34,8 +35,22 @@ public final class Region {
 
     private final List<DownPeer> downPeers;
     private final List<Peer> pendingPeers;
-    private final RegionFlow flow;
     private final RegionDetails details;
+
+    // The fields of a RegionFlow. An object per heartbeat would live for minutes among older ones,
+    // and the garbage collector would pause to copy it. Written under this object's lock.
+    private volatile long sizeMib;
+    private volatile long keys;
+    private long writtenBytes;
+    private long writtenKeys;
+    private long readBytes;
+    private long readKeys;
+    private long queries;
+    private long cpuMillis;
+    private long intervalSeconds;
+    private long writtenQueries;
+    private int kvMib;
+    private int columnarMib;
 
     /**
      * Identifies the PD leadership period in which this region's heartbeat arrived: the value of
@@ -64,9 +79,29 @@ public final class Region {
         leader = canonical(from.leader);
         downPeers = List.copyOf(from.downPeers);
         pendingPeers = List.copyOf(from.pendingPeers);
-        flow = from.flow;
         details = from.details;
         reportedIn = from.reportedIn;
+        setFlow(from.flow);
+    }
+
+    /** Replaces the size and load, also for the snapshots that contain this region. */
+    synchronized void overwriteFlow(RegionFlow flow) {
+        setFlow(flow);
+    }
+
+    private void setFlow(RegionFlow flow) {
+        sizeMib = flow.sizeMib();
+        keys = flow.keys();
+        writtenBytes = flow.writtenBytes();
+        writtenKeys = flow.writtenKeys();
+        readBytes = flow.readBytes();
+        readKeys = flow.readKeys();
+        queries = flow.queries();
+        cpuMillis = flow.cpuMillis();
+        intervalSeconds = flow.intervalSeconds();
+        writtenQueries = flow.writtenQueries();
+        kvMib = flow.kvMib();
+        columnarMib = flow.columnarMib();
     }
 
     /**
@@ -162,8 +197,31 @@ public final class Region {
         return pendingPeers;
     }
 
-    public RegionFlow flow() {
-        return flow;
+    /** Returns the size and load, all from one heartbeat. */
+    public synchronized RegionFlow flow() {
+        return new RegionFlow(
+                sizeMib,
+                keys,
+                writtenBytes,
+                writtenKeys,
+                readBytes,
+                readKeys,
+                queries,
+                cpuMillis,
+                intervalSeconds,
+                writtenQueries,
+                kvMib,
+                columnarMib);
+    }
+
+    /** Returns {@link RegionFlow#sizeMib}, without a lock. */
+    public long sizeMib() {
+        return sizeMib;
+    }
+
+    /** Returns {@link RegionFlow#keys}, without a lock. */
+    public long keys() {
+        return keys;
     }
 
     public RegionDetails details() {
@@ -314,7 +372,7 @@ public final class Region {
         builder.rest = rest;
         builder.downPeers = downPeers;
         builder.pendingPeers = pendingPeers;
-        builder.flow = flow;
+        builder.flow = flow();
         builder.details = details;
         builder.reportedIn = reportedIn;
         return builder;

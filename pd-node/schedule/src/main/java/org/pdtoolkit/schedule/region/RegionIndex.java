@@ -3,14 +3,15 @@ package org.pdtoolkit.schedule.region;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
  * The region cache, indexed by key, by id and by store. Regions never overlap.
  *
- * <p>A heartbeat goes through {@link #newerThan}, {@link #complete}, {@link #needsUpdate} and
- * {@link #put}, in this order.
+ * <p>A heartbeat goes through {@link #newerThan}, {@link #complete}, {@link #needsUpdate}, and
+ * {@link #updateFlow} or {@link #put}, in this order.
  *
  * <p>Not thread-safe; use only on the "regions" thread. Other threads read {@link #snapshot()}.
  */
@@ -91,14 +92,14 @@ public final class RegionIndex extends Regions {
     }
 
     private Region withKnownSize(Region report) {
-        if (report.flow().sizeMib() != 0) {
+        if (report.sizeMib() != 0) {
             return report;
         }
         Region known = get(report.id());
         RegionFlow flow =
                 known == null
-                        ? report.flow().withSize(1, report.flow().keys())
-                        : report.flow().withSize(known.flow().sizeMib(), known.flow().keys());
+                        ? report.flow().withSize(1, report.keys())
+                        : report.flow().withSize(known.sizeMib(), known.keys());
         return report.toBuilder().flow(flow).build();
     }
 
@@ -116,6 +117,27 @@ public final class RegionIndex extends Regions {
                 || !known.sameButForLoad(report)
                 || known.details().buckets().size() != report.details().buckets().size()
                 || !known.flow().similar(report.flow(), flowUnit);
+    }
+
+    /**
+     * Overwrites the size and load of a cached region, if a heartbeat changes nothing else. Unlike
+     * {@link #put}, this keeps no new object.
+     *
+     * @return a copy of the region from before, or null if the heartbeat needs a {@link #put}
+     */
+    public Region updateFlow(Region report) {
+        if (!report.reported() || !report.healthy() || !isRoutine(report)) {
+            return null;
+        }
+        Region known = get(report.id());
+        if (!known.details().equals(report.details())
+                || !Objects.equals(known.leader(), report.leader())) {
+            return null;
+        }
+        Region before = known.toBuilder().build();
+        known.overwriteFlow(report.flow());
+        recount(before, known);
+        return before;
     }
 
     /**
@@ -252,7 +274,7 @@ public final class RegionIndex extends Regions {
     }
 
     private void count(Region region, int sign) {
-        sizeMib += sign * region.flow().sizeMib();
+        sizeMib += sign * region.sizeMib();
         reported += reported(region) ? sign : 0;
     }
 
@@ -296,7 +318,7 @@ public final class RegionIndex extends Regions {
         int sampled = Math.min(count, SIZE_SAMPLE);
         long sum = 0;
         for (int i = 0; i < sampled; i++) {
-            sum += get(byStart, from + (int) ((long) i * count / sampled)).flow().sizeMib();
+            sum += get(byStart, from + (int) ((long) i * count / sampled)).sizeMib();
         }
         return sampled == count ? sum : Math.round((double) sum * count / sampled);
     }
@@ -319,8 +341,8 @@ public final class RegionIndex extends Regions {
     }
 
     /**
-     * Returns an immutable snapshot in constant time. Any thread may read it if it is published
-     * safely, for example through a volatile field.
+     * Returns a snapshot in constant time, in which only the regions' size and load can change. Any
+     * thread may read it if it is published safely, for example through a volatile field.
      */
     public RegionReader snapshot() {
         Regions snapshot = new Regions(byId.copy(), byStart.copy(), leadership);

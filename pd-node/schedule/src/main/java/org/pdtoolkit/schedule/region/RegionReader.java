@@ -1,6 +1,5 @@
 package org.pdtoolkit.schedule.region;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -11,7 +10,7 @@ import org.pdtoolkit.bytes.Bytes;
 
 /**
  * Read-only region queries. The instance returned by {@link RegionIndex#snapshot()} is thread-safe
- * and gives a consistent view of all regions.
+ * and gives a consistent view of all regions. Only their size and load follow later heartbeats.
  */
 public interface RegionReader {
     /** Returns the region with the id, or null if there is none. */
@@ -73,21 +72,23 @@ public interface RegionReader {
 
     /** Returns the top regions by {@code measure}, in descending order. Lower ids win ties. */
     default List<Region> largest(ToLongFunction<Region> measure, int limit) {
-        Comparator<Region> rising =
-                Comparator.comparingLong(measure)
-                        .thenComparing((a, b) -> Long.compareUnsigned(b.id(), a.id()));
-        PriorityQueue<Region> best = new PriorityQueue<>(rising);
+        // Each region is measured once, because its load can change during the scan.
+        record Ranked(long value, Region region) {}
+        Comparator<Ranked> rising =
+                Comparator.comparingLong(Ranked::value)
+                        .thenComparing(
+                                (a, b) -> Long.compareUnsigned(b.region.id(), a.region.id()));
+        PriorityQueue<Ranked> best = new PriorityQueue<>(rising);
         each(
                 region -> {
+                    Ranked next = new Ranked(measure.applyAsLong(region), region);
                     if (best.size() < limit) {
-                        best.add(region);
-                    } else if (limit > 0 && rising.compare(region, best.peek()) > 0) {
+                        best.add(next);
+                    } else if (limit > 0 && rising.compare(next, best.peek()) > 0) {
                         best.remove();
-                        best.add(region);
+                        best.add(next);
                     }
                 });
-        List<Region> sorted = new ArrayList<>(best);
-        sorted.sort(rising.reversed());
-        return sorted;
+        return best.stream().sorted(rising.reversed()).map(Ranked::region).toList();
     }
 }

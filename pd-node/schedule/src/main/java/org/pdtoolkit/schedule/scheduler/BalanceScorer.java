@@ -135,7 +135,7 @@ final class BalanceScorer {
      * comparisons are needed because an empty store is scored with a different formula.
      */
     boolean improvesBalance(Region region, Store source, Store target) {
-        long size = load == Load.LEADER_COUNT ? 1 : region.flow().sizeMib();
+        long size = load == Load.LEADER_COUNT ? 1 : region.sizeMib();
         return score(target, pendingInfluence(target.id()) + size + size / 10) < score(source)
                 && score(source, pendingInfluence(source.id()) - size) > score(target);
     }

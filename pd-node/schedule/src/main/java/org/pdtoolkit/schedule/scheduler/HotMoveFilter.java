@@ -100,7 +100,7 @@ final class HotMoveFilter {
                         .allows(
                                 sender.id(),
                                 StoreLimits.Change.SEND_SNAPSHOT,
-                                region.flow().sizeMib(),
+                                region.sizeMib(),
                                 Priority.MEDIUM);
     }
 

@@ -84,8 +84,7 @@ final class HotSplits {
      */
     boolean tooLarge(Region region) {
         return possible()
-                && region.flow().sizeMib()
-                        > cluster.settings().count(Setting.MAX_MOVABLE_HOT_PEER_SIZE);
+                && region.sizeMib() > cluster.settings().count(Setting.MAX_MOVABLE_HOT_PEER_SIZE);
     }
 
     /**

@@ -37,7 +37,7 @@ final class KeyRangeScope implements BalanceScope {
         leadersBySize = cluster.settings().text(Setting.LEADER_SCHEDULE_POLICY).equals("size");
         for (Region region : cluster.regions().scan(span, 0)) {
             regions++;
-            mib += region.flow().sizeMib();
+            mib += region.sizeMib();
             region.peers().forEach(peer -> add(region, peer));
         }
     }
@@ -45,10 +45,10 @@ final class KeyRangeScope implements BalanceScope {
     private void add(Region region, Peer peer) {
         Share share = shares.computeIfAbsent(peer.storeId(), id -> new Share());
         share.peers++;
-        share.mib += region.flow().sizeMib();
+        share.mib += region.sizeMib();
         if (region.leader() != null && region.leader().id() == peer.id()) {
             share.leaders++;
-            share.leaderMib += region.flow().sizeMib();
+            share.leaderMib += region.sizeMib();
         }
     }
 

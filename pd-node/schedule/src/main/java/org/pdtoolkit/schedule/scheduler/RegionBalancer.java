@@ -151,13 +151,11 @@ final class RegionBalancer {
          */
         private Region pickPreferringLarge(Store source) {
             Region first = pick(source);
-            if (first == null || 2 * first.flow().sizeMib() >= scope.averageRegionMib()) {
+            if (first == null || 2 * first.sizeMib() >= scope.averageRegionMib()) {
                 return first;
             }
             Region second = pick(source);
-            return second != null && second.flow().sizeMib() > first.flow().sizeMib()
-                    ? second
-                    : first;
+            return second != null && second.sizeMib() > first.sizeMib() ? second : first;
         }
 
         /** Picks a region, preferring pending peers because they indicate an overloaded disk. */
@@ -187,7 +185,7 @@ final class RegionBalancer {
         }
 
         private Reason worthMoving(Region region) {
-            return region.flow().sizeMib() <= EMPTY_MIB && !scope.movesEmptyRegions()
+            return region.sizeMib() <= EMPTY_MIB && !scope.movesEmptyRegions()
                     ? Reason.REGION_EMPTY
                     : null;
         }
@@ -202,7 +200,7 @@ final class RegionBalancer {
                                     .allows(
                                             sender.id(),
                                             StoreLimits.Change.SEND_SNAPSHOT,
-                                            region.flow().sizeMib(),
+                                            region.sizeMib(),
                                             Priority.MEDIUM);
             return free ? null : Reason.REGION_SEND_SNAPSHOT_THROTTLED;
         }

@@ -33,6 +33,7 @@ import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
@@ -81,11 +82,8 @@ public final class RegionEndpoints implements HttpEndpoints {
                 .add("GET", "/regions/keyspace/id/{id}", this::ofKeyspace)
                 .add("GET", "/regions/sibling/{id}", this::siblings)
                 .add("GET", "/regions/range-holes", this::holes)
-                .add("GET", "/regions/check/hist-size", histogram(1, r -> r.flow().sizeMib()))
-                .add(
-                        "GET",
-                        "/regions/check/hist-keys",
-                        histogram(KEYS_BOUND_MIN, RegionEndpoints::keys));
+                .add("GET", "/regions/check/hist-size", histogram(1, Region::sizeMib))
+                .add("GET", "/regions/check/hist-keys", histogram(KEYS_BOUND_MIN, Region::keys));
         Map<String, ToLongFunction<Region>> measures = new LinkedHashMap<>();
         measures.put("writeflow", region -> region.flow().writtenBytes());
         measures.put("writequery", region -> region.flow().writtenQueries());
@@ -93,19 +91,16 @@ public final class RegionEndpoints implements HttpEndpoints {
         measures.put("readquery", RegionEndpoints::readQueries);
         measures.put("confver", region -> region.epoch().confVer());
         measures.put("version", region -> region.epoch().version());
-        measures.put("size", region -> region.flow().sizeMib());
-        measures.put("keys", RegionEndpoints::keys);
+        measures.put("size", Region::sizeMib);
+        measures.put("keys", Region::keys);
         measures.put("cpu", region -> region.flow().cpuMillis());
         measures.forEach(
                 (name, measure) -> routes.add("GET", "/regions/" + name, largest(measure)));
     }
 
     private static long readQueries(Region region) {
-        return region.flow().queries() - region.flow().writtenQueries();
-    }
-
-    private static long keys(Region region) {
-        return region.flow().keys();
+        RegionFlow flow = region.flow();
+        return flow.queries() - flow.writtenQueries();
     }
 
     private static CompletionStage<HttpReply> done(HttpReply reply) {

@@ -10,6 +10,7 @@ import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.hot.Traffic;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionFlow;
 
 /**
  * Aggregates the size and key count of regions, in total and per store.
@@ -85,13 +86,14 @@ final class RegionStats {
     }
 
     private void add(Region region) {
-        long size = region.flow().sizeMib();
+        RegionFlow flow = region.flow();
+        long size = flow.sizeMib();
         regions++;
         empty += size <= 1 ? 1 : 0;
         mib += size;
-        kvMib += region.flow().kvMib();
-        columnarMib += region.flow().columnarMib();
-        keys += region.flow().keys();
+        kvMib += flow.kvMib();
+        columnarMib += flow.columnarMib();
+        keys += flow.keys();
         if (region.leader() != null && isSelected(region.leader())) {
             add(region, region.leader(), 0, 2, 3);
             addLoad(region, region.leader(), Traffic.READ, LEADER_READS);
@@ -128,8 +130,8 @@ final class RegionStats {
     private void add(Region region, Peer peer, int count, int size, int ofKeys) {
         String store = Long.toUnsignedString(peer.storeId());
         add(SIZES[count], store, 1);
-        add(SIZES[size], store, region.flow().sizeMib());
-        add(SIZES[ofKeys], store, region.flow().keys());
+        add(SIZES[size], store, region.sizeMib());
+        add(SIZES[ofKeys], store, region.keys());
     }
 
     private void add(String name, String store, long more) {
