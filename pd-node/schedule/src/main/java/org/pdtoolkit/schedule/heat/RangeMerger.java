@@ -108,10 +108,10 @@ public final class RangeMerger {
     }
 
     private void shrink() {
-        while (ranges.size() > limit) {
+        for (int size = ranges.size(); size > limit; size--) {
             int cheapest = 1;
             double lowest = costs[1];
-            for (int i = 2; i < ranges.size(); i++) {
+            for (int i = 2; i < size; i++) {
                 if (costs[i] < lowest) {
                     lowest = costs[i];
                     cheapest = i;

@@ -83,6 +83,16 @@ public final class ClusterFacts {
         return byId.containsKey(id);
     }
 
+    /** Returns whether every healthy voter on the store counts toward its quorum. */
+    boolean alwaysVotes(StoreHealth store) {
+        return Availability.of(store.assessment().voteObstacle()) == Availability.UP
+                && !replication.cutsOff(store.id());
+    }
+
+    boolean hasOperator(Region region) {
+        return (!steps.isEmpty() && steps.containsKey(region.id())) || hasUnknownOperator(region);
+    }
+
     boolean hasUnknownOperator(Region region) {
         return !unknownOperators.isEmpty() && unknownOperators.contains(region.id());
     }

@@ -8,12 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 
 /** Finds the stores, hosts and label values whose loss would make regions unavailable. */
 public final class ToleranceCheck extends RegionSink {
     /** The largest number of simultaneous failures that is tried. */
     private static final int FAILURES_MAX = 2;
+
+    /** The fewest voters that survive a failure. */
+    private static final int SPREAD_VOTERS_MIN = 3;
 
     /** The counters of one failure domain. */
     private static final class Domain {
@@ -30,10 +35,14 @@ public final class ToleranceCheck extends RegionSink {
     /** The domain of each store at each level. */
     private final Map<StoreHealth, Domain[]> domainsOfStore = new IdentityHashMap<>();
 
+    /** The same by store id, for the stores whose vote counts in every region. */
+    private final Map<Long, Domain[]> domainsOfVoter = new HashMap<>();
+
     private long checked;
     private long unavailable;
     private long unreported;
     private long holes;
+    private int fewestSpreadVoters = Integer.MAX_VALUE;
 
     /**
      * Starts a check.
@@ -49,6 +58,9 @@ public final class ToleranceCheck extends RegionSink {
                     levels.stream()
                             .map(level -> level.byStore.get(store.id()))
                             .toArray(Domain[]::new));
+            if (facts.alwaysVotes(store)) {
+                domainsOfVoter.put(store.id(), domainsOfStore.get(store));
+            }
         }
     }
 
@@ -70,6 +82,9 @@ public final class ToleranceCheck extends RegionSink {
 
     @Override
     void onRegion(Region region, boolean reported) {
+        if (reported && addIfSpread(region)) {
+            return;
+        }
         List<Configuration> all = facts.configurations(region);
         Configuration current = all.get(0);
         if (current.size() > 0 && current.unavailable()) {
@@ -82,6 +97,43 @@ public final class ToleranceCheck extends RegionSink {
                 add(peers, peers == current);
             }
         }
+    }
+
+    /**
+     * Counts a region of at least three healthy voters that share no domain, as nearly all are.
+     * Only their number matters then, which makes the scan several times faster.
+     */
+    private boolean addIfSpread(Region region) {
+        List<Peer> peers = region.peers();
+        int voters = peers.size();
+        if (voters < SPREAD_VOTERS_MIN || !region.healthy() || facts.hasOperator(region)) {
+            return false;
+        }
+        Domain[][] byPeer = new Domain[voters][];
+        for (int i = 0; i < voters; i++) {
+            Peer peer = peers.get(i);
+            byPeer[i] = domainsOfVoter.get(peer.storeId());
+            if (byPeer[i] == null || peer.role() != PeerRole.VOTER || peer.witness()) {
+                return false;
+            }
+            for (int other = 0; other < i; other++) {
+                if (mayShareDomain(byPeer[i], byPeer[other])) {
+                    return false;
+                }
+            }
+        }
+        checked++;
+        fewestSpreadVoters = Math.min(fewestSpreadVoters, voters);
+        return true;
+    }
+
+    private static boolean mayShareDomain(Domain[] one, Domain[] other) {
+        for (int level = 0; level < one.length; level++) {
+            if (one[level] == other[level] || one[level] == null || other[level] == null) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void add(Configuration peers, boolean current) {
@@ -168,7 +220,9 @@ public final class ToleranceCheck extends RegionSink {
             return new FaultTolerance.Level(
                     domains.level(),
                     byName.size(),
-                    known && unreported + holes == 0 ? survives : 0,
+                    known && unreported + holes == 0
+                            ? Math.min(survives, (fewestSpreadVoters - 1) / 2)
+                            : 0,
                     risks,
                     domains.unlabeled());
         }

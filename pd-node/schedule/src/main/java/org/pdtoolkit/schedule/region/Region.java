@@ -333,6 +333,9 @@ public final class Region {
     }
 
     public boolean isPending(long peerId) {
+        if (pendingPeers.isEmpty()) {
+            return false;
+        }
         for (Peer peer : pendingPeers) {
             if (peer.id() == peerId) {
                 return true;
@@ -343,6 +346,9 @@ public final class Region {
 
     /** Returns the peer's down status, or null if it is not reported down. */
     public DownPeer down(long peerId) {
+        if (downPeers.isEmpty()) {
+            return null;
+        }
         for (DownPeer down : downPeers) {
             if (down.peer().id() == peerId) {
                 return down;

@@ -73,7 +73,13 @@ public interface RegionReader {
     /** Returns the top regions by {@code measure}, in descending order. Lower ids win ties. */
     default List<Region> largest(ToLongFunction<Region> measure, int limit) {
         // Each region is measured once, because its load can change during the scan.
-        record Ranked(long value, Region region) {}
+        record Ranked(long value, Region region) {
+            boolean isBelow(long otherValue, Region other) {
+                return value != otherValue
+                        ? value < otherValue
+                        : Long.compareUnsigned(other.id(), region.id()) < 0;
+            }
+        }
         Comparator<Ranked> rising =
                 Comparator.comparingLong(Ranked::value)
                         .thenComparing(
@@ -81,12 +87,12 @@ public interface RegionReader {
         PriorityQueue<Ranked> best = new PriorityQueue<>(rising);
         each(
                 region -> {
-                    Ranked next = new Ranked(measure.applyAsLong(region), region);
+                    long value = measure.applyAsLong(region);
                     if (best.size() < limit) {
-                        best.add(next);
-                    } else if (limit > 0 && rising.compare(next, best.peek()) > 0) {
+                        best.add(new Ranked(value, region));
+                    } else if (limit > 0 && best.peek().isBelow(value, region)) {
                         best.remove();
-                        best.add(next);
+                        best.add(new Ranked(value, region));
                     }
                 });
         return best.stream().sorted(rising.reversed()).map(Ranked::region).toList();

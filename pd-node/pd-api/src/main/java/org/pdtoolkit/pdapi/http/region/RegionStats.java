@@ -1,16 +1,19 @@
 package org.pdtoolkit.pdapi.http.region;
 
-import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.pdtoolkit.cluster.region.RegionStatistics.HotLoads;
 import org.pdtoolkit.cluster.region.RegionStatistics.PeerKey;
 import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.hot.Traffic;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
+import org.pdtoolkit.schedule.region.RegionReader;
 
 /**
  * Aggregates the size and key count of regions, in total and per store.
@@ -18,14 +21,6 @@ import org.pdtoolkit.schedule.region.RegionFlow;
  * <p>Source: {@code RegionStats} in PD's {@code pkg/statistics/region.go}.
  */
 final class RegionStats {
-    private static final String[] SIZES = {
-        "store_leader_count",
-        "store_peer_count",
-        "store_leader_size",
-        "store_leader_keys",
-        "store_peer_size",
-        "store_peer_keys"
-    };
     private static final String WRITES = "store_write_";
     private static final String LEADER_READS = "store_leader_read_";
     private static final String PEER_READS = "store_peer_read_";
@@ -43,8 +38,24 @@ final class RegionStats {
     private long columnarMib;
     private long keys;
 
-    /** The per-store totals, by JSON field name and then by store id. */
+    private final Map<Long, Totals> leaders = new HashMap<>();
+    private final Map<Long, Totals> peers = new HashMap<>();
+
+    /** The per-store loads, by JSON field name and then by store id. */
     private final Map<String, Map<String, Object>> stores = new TreeMap<>();
+
+    /** The totals of the leaders or of all peers on one store. */
+    private static final class Totals {
+        private long count;
+        private long mib;
+        private long keys;
+
+        void add(RegionFlow flow) {
+            count++;
+            mib += flow.sizeMib();
+            keys += flow.keys();
+        }
+    }
 
     private RegionStats(HotLoads hot) {
         this.hot = hot;
@@ -58,16 +69,21 @@ final class RegionStats {
     }
 
     /**
-     * Returns the statistics of the given regions.
+     * Returns the statistics of the regions that overlap a span.
      *
      * @param hot the stores to include and their loads, or null to omit load statistics
      */
-    static Map<String, Object> of(Collection<Region> regions, HotLoads hot) {
+    static Map<String, Object> of(RegionReader regions, KeySpan span, HotLoads hot) {
         RegionStats sums = new RegionStats(hot);
         if (hot != null) {
             hot.engines().keySet().forEach(sums::initStore);
         }
-        regions.forEach(sums::add);
+        if (span.equals(KeySpan.ALL)) {
+            // Memory order is several times faster than key order.
+            regions.each(sums::add);
+        } else {
+            regions.iterator(span).forEachRemaining(sums::add);
+        }
         return sums.json(true);
     }
 
@@ -77,9 +93,8 @@ final class RegionStats {
      */
     private void initStore(long store) {
         String id = Long.toUnsignedString(store);
-        for (String name : SIZES) {
-            add(name, id, 0);
-        }
+        leaders.put(store, new Totals());
+        peers.put(store, new Totals());
         for (String name : new String[] {WRITES, LEADER_READS, PEER_READS}) {
             add(name, id, Loads.NONE);
         }
@@ -95,12 +110,12 @@ final class RegionStats {
         columnarMib += flow.columnarMib();
         keys += flow.keys();
         if (region.leader() != null && isSelected(region.leader())) {
-            add(region, region.leader(), 0, 2, 3);
+            leaders.computeIfAbsent(region.leader().storeId(), id -> new Totals()).add(flow);
             addLoad(region, region.leader(), Traffic.READ, LEADER_READS);
         }
         for (Peer peer : region.peers()) {
             if (isSelected(peer)) {
-                add(region, peer, 1, 4, 5);
+                peers.computeIfAbsent(peer.storeId(), id -> new Totals()).add(flow);
                 addLoad(region, peer, Traffic.READ, PEER_READS);
                 addLoad(region, peer, Traffic.WRITE, WRITES);
             }
@@ -127,13 +142,6 @@ final class RegionStats {
         add(name + "query", store, (long) loads.queries());
     }
 
-    private void add(Region region, Peer peer, int count, int size, int ofKeys) {
-        String store = Long.toUnsignedString(peer.storeId());
-        add(SIZES[count], store, 1);
-        add(SIZES[size], store, region.sizeMib());
-        add(SIZES[ofKeys], store, region.keys());
-    }
-
     private void add(String name, String store, long more) {
         stores.computeIfAbsent(name, key -> new TreeMap<>())
                 .merge(store, more, (one, other) -> (Long) one + (Long) other);
@@ -153,13 +161,13 @@ final class RegionStats {
         json.put("user_storage_size", kvMib);
         json.put("user_columnar_storage_size", columnarMib);
         json.put("storage_keys", keys);
-        for (String name : SIZES) {
-            Map<String, Object> sums = stores.get(name);
-            if (sums != null) {
-                json.put(name, sums);
-            } else if (!name.equals("store_peer_keys")) {
-                json.put(name, withStores ? Map.of() : null);
-            }
+        json.put("store_leader_count", withStores ? byStore(leaders, sum -> sum.count) : null);
+        json.put("store_peer_count", withStores ? byStore(peers, sum -> sum.count) : null);
+        json.put("store_leader_size", withStores ? byStore(leaders, sum -> sum.mib) : null);
+        json.put("store_leader_keys", withStores ? byStore(leaders, sum -> sum.keys) : null);
+        json.put("store_peer_size", withStores ? byStore(peers, sum -> sum.mib) : null);
+        if (!peers.isEmpty()) {
+            json.put("store_peer_keys", byStore(peers, sum -> sum.keys));
         }
         if (hot != null) {
             for (String lead : new String[] {WRITES, LEADER_READS, PEER_READS}) {
@@ -171,6 +179,13 @@ final class RegionStats {
             hot.engines().forEach((id, name) -> engines.put(Long.toUnsignedString(id), name));
             json.put("store_engine", engines);
         }
+        return json;
+    }
+
+    private static Map<String, Object> byStore(
+            Map<Long, Totals> totals, ToLongFunction<Totals> field) {
+        Map<String, Object> json = new TreeMap<>();
+        totals.forEach((id, sum) -> json.put(Long.toUnsignedString(id), field.applyAsLong(sum)));
         return json;
     }
 }

@@ -83,7 +83,6 @@ public final class RegionStatsEndpoints implements HttpEndpoints {
 
     private CompletableFuture<HttpReply> aggregate(
             RegionReader regions, KeySpan span, RegionStatistics.HotLoads hot) {
-        return readers.submit(
-                () -> HttpResponses.tree(200, RegionStats.of(regions.scan(span, 0), hot)));
+        return readers.submit(() -> HttpResponses.tree(200, RegionStats.of(regions, span, hot)));
     }
 }
