@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -13,6 +14,8 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.rule.RegionLabels;
 import org.pdtoolkit.schedule.rule.RuleChange;
@@ -62,6 +65,26 @@ class SchedulingTest {
             pass(scheduling, stores, 10_000L);
         }
         assertEquals(3, cluster.regions().get(1).peers().size());
+    }
+
+    @Test
+    void aHeartbeatThatChangesOnlyTheLoadKeepsNoNewObject() {
+        Cluster cluster = Fixture.cluster();
+        Fixture.stores(cluster, 3);
+        Scheduling scheduling = new Scheduling(cluster);
+        Region first = Fixture.region(1, "1*,2,3").toBuilder().reported(true).build();
+        long mib = first.sizeMib();
+        scheduling.regionHeartbeat(first);
+
+        RegionChange change =
+                scheduling.regionHeartbeat(
+                        first.toBuilder().flow(RegionFlow.ofSize(mib + 1, 5)).build());
+
+        assertSame(first, cluster.regions().get(1));
+        assertTrue(change.changed());
+        assertFalse(change.routingChanged());
+        assertEquals(mib, change.before().sizeMib());
+        assertEquals(mib + 1, change.region().sizeMib());
     }
 
     private static boolean witness(Cluster cluster) {

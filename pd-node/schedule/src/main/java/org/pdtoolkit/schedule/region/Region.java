@@ -261,21 +261,11 @@ public final class Region {
         return start.equals(other.start) && end.equals(other.end);
     }
 
-    boolean sameLeader(Region other) {
+    private boolean sameLeader(Region other) {
         if (leader == null || other.leader == null) {
             return leader == null && other.leader == null;
         }
         return leader.id() == other.leader.id() && leader.storeId() == other.leader.storeId();
-    }
-
-    /**
-     * Returns whether both regions have the same peers in the same categories (leader, follower,
-     * learner, witness, pending); see {@link StoreRegions.Part}.
-     */
-    boolean samePeers(Region other) {
-        return sameLeader(other)
-                && peers.equals(other.peers)
-                && samePeerIds(pendingPeers, other.pendingPeers);
     }
 
     /**

@@ -136,7 +136,7 @@ public final class RegionIndex extends Regions {
         }
         Region before = known.toBuilder().build();
         known.overwriteFlow(report.flow());
-        recount(before, known);
+        replaceOnStores(before, known);
         return before;
     }
 
@@ -152,8 +152,8 @@ public final class RegionIndex extends Regions {
             overlapKeys = null;
             region.shareWith(known);
             byId.put(region);
-            if (known.samePeers(region)) {
-                recount(known, region);
+            if (known.peers().equals(region.peers())) {
+                replaceOnStores(known, region);
             } else {
                 leaveStores(known);
                 enterStores(region, byStart.atOrBelow(region.startKey()));
@@ -262,14 +262,12 @@ public final class RegionIndex extends Regions {
         }
     }
 
-    /** Updates the size and load totals for a region whose peers are unchanged. */
-    private void recount(Region known, Region region) {
+    /** Updates the totals and the peers' categories for a region whose peers are unchanged. */
+    private void replaceOnStores(Region known, Region region) {
         count(known, -1);
         count(region, 1);
         for (Peer peer : region.peers()) {
-            StoreRegions store = byStore.get(peer.storeId());
-            store.count(known, peer, -1);
-            store.count(region, peer, 1);
+            byStore.get(peer.storeId()).replace(known, region, peer);
         }
     }
 

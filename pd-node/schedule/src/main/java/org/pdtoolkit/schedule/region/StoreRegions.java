@@ -65,12 +65,29 @@ public final class StoreRegions {
         count(region, peer, -1);
     }
 
+    /** Replaces a region that keeps its keys and this peer. Most peers keep their category too. */
+    void replace(Region known, Region region, Peer peer) {
+        for (Part part : PARTS) {
+            boolean was = isPart(part, known, peer);
+            if (was == isPart(part, region, peer)) {
+                continue;
+            }
+            if (was) {
+                places[part.ordinal()].remove(region.startKey());
+            } else {
+                places[part.ordinal()].put(regions.byStart.atOrBelow(region.startKey()));
+            }
+        }
+        count(known, peer, -1);
+        count(region, peer, 1);
+    }
+
     /**
      * Adds a region's size and load to the totals, or subtracts them.
      *
      * @param sign 1 to add, -1 to subtract
      */
-    void count(Region region, Peer peer, int sign) {
+    private void count(Region region, Peer peer, int sign) {
         RegionFlow flow = region.flow();
         for (Part part : PARTS) {
             if (isPart(part, region, peer)) {

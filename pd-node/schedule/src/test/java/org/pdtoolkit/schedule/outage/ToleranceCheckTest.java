@@ -6,6 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.MaintenanceTracker;
@@ -64,6 +66,23 @@ class ToleranceCheckTest {
         assertEquals(
                 "survives any 2 stores, any 2 hosts and any 1 zone",
                 tolerance("1*,2,3,4,5", "1,2,3*,4,5").summary());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            1*,2,3,4,5 | 1*,2,3,4,5,6,7 | 2
+            1*,2,3,4,5 | 1*,2,3,4       | 1
+            1*,2,3     | 1*,2,3,4,5     | 1
+            1*,2,3,4,5 | 1*,2,3,4L,5L   | 1
+            1*,2,3,4,5 | 1*,2           | 0
+            """)
+    void theRegionWithTheFewestVotersDecides(String first, String second, int survives) {
+        Fixture.stores(cluster, 7);
+
+        assertEquals(survives, tolerance(first, second).levels().get(0).survives());
     }
 
     @Test

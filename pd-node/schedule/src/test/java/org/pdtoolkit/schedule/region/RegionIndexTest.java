@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,6 +161,60 @@ class RegionIndexTest {
         assertFalse(index.isRoutine(known.toBuilder().down(known.leader(), 5).build()));
         index.startLeadership();
         assertFalse(index.snapshot().isRoutine(known), "a new leader has to hear of all");
+    }
+
+    @Test
+    void aChangedLoadKeepsTheCachedObjectAndUpdatesTheTotals() {
+        Region cached = report(5, 3, 7, 10).toBuilder().reported(true).build();
+        index.put(cached);
+        RegionReader snapshot = index.snapshot();
+        RegionFlow flow = new RegionFlow(30, 2, 6_000, 4, 5, 6, 7, 8, 60, 9, 10, 11);
+
+        Region before = index.updateFlow(cached.toBuilder().flow(flow).build());
+
+        assertEquals(10, before.sizeMib());
+        assertSame(cached, index.get(cached.id()));
+        assertEquals(flow, snapshot.get(cached.id()).flow());
+        assertEquals(30, index.sizeMib());
+        assertEquals(30, index.onStore(cached.leader().storeId()).sizeMib());
+        assertEquals(1, index.reported());
+    }
+
+    @Test
+    void anyOtherChangeNeedsANewObject() {
+        Region cached = report(5, 3, 7, 10).toBuilder().reported(true).build();
+        index.put(cached);
+        Peer leader = cached.leader();
+        List<UnaryOperator<Region.Builder>> changes =
+                List.of(
+                        next -> next.epoch(6, 3),
+                        next -> next.epoch(5, 4),
+                        next -> next.term(8),
+                        next -> next.leader(null),
+                        next -> next.peers(List.of(leader, Peer.voter(99, 9))),
+                        next -> next.span(new KeySpan(Bytes.utf8("y"), Bytes.utf8("z"))),
+                        next -> next.rest(Bytes.utf8("new field")),
+                        next -> next.pending(leader),
+                        next -> next.down(leader, 5),
+                        next -> next.details(new RegionDetails(3, List.of(), "", 0)),
+                        next -> next.reported(false));
+        for (UnaryOperator<Region.Builder> change : changes) {
+            Region report = change.apply(cached.toBuilder().flow(RegionFlow.ofSize(30, 1))).build();
+            assertNull(index.updateFlow(report), "change " + changes.indexOf(change));
+        }
+        index.startLeadership();
+        assertNull(index.updateFlow(report(5, 3, 7, 30).toBuilder().reported(true).build()));
+        assertEquals(10, cached.sizeMib());
+    }
+
+    @Test
+    void theLargestAreMeasuredOnceBecauseTheirLoadMayChange() {
+        for (int i = 0; i < 9; i++) {
+            index.put(region(i + 1, "" + i, "" + (i + 1), 1, 1));
+        }
+        List<Long> measured = new ArrayList<>();
+        index.largest(region -> measured.add(region.id()) ? region.id() : 0, 4);
+        assertEquals(9, measured.size());
     }
 
     @Test

@@ -225,7 +225,7 @@ public final class RegionLoader {
                 .setLeader(peer(index, index % stores % REPLICAS))
                 .setTerm(6)
                 .setBytesWritten(changes * 4_096L)
-                .setApproximateSize(96 + changes % 2)
+                .setApproximateSize((96L + changes % 2) << 20)
                 .setApproximateKeys(960_000);
     }
 

@@ -45,7 +45,7 @@ public final class SteadyBench {
     private final LocalCluster cluster;
     private final StringJoiner json = new StringJoiner(",", "{", "}");
 
-    /** Connections for timestamps, on which no heartbeats are ahead of them. */
+    /** Connections on which no region heartbeats are ahead of a call. */
     private final PdEndpoints clients;
 
     private RegionLoader loader;
@@ -111,7 +111,7 @@ public final class SteadyBench {
                         number("stores"));
         double rate = Math.min(number("rate"), loader.regions() / 60.0);
         try (SteadyHeartbeats heartbeats =
-                new SteadyHeartbeats(cluster.endpoints(), loader, rate)) {
+                new SteadyHeartbeats(cluster.endpoints(), clients, loader, rate)) {
             ScheduledTimestamps.measure(leaderUrl(), loader.header(), number("warm-up"));
             for (int round = 0; round < number("rounds"); round++) {
                 latency("", heartbeats, number("seconds"));

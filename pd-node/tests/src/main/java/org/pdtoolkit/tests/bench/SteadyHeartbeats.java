@@ -32,6 +32,10 @@ final class SteadyHeartbeats implements AutoCloseable {
     private static final long STRIDE = 2_654_435_761L;
 
     private final PdEndpoints endpoints;
+
+    /** For store heartbeats. A real store's never wait behind the regions of all other stores. */
+    private final PdEndpoints storeEndpoints;
+
     private final RegionLoader loader;
     private final double perSecond;
     private final Thread thread = new Thread(this::run, "steady-heartbeats");
@@ -45,8 +49,13 @@ final class SteadyHeartbeats implements AutoCloseable {
     private volatile long lostStore;
     private volatile long lostAtNanos;
 
-    SteadyHeartbeats(PdEndpoints endpoints, RegionLoader loader, double perSecond) {
+    SteadyHeartbeats(
+            PdEndpoints endpoints,
+            PdEndpoints storeEndpoints,
+            RegionLoader loader,
+            double perSecond) {
         this.endpoints = endpoints;
+        this.storeEndpoints = storeEndpoints;
         this.loader = loader;
         this.perSecond = perSecond;
         thread.setDaemon(true);
@@ -103,11 +112,12 @@ final class SteadyHeartbeats implements AutoCloseable {
             return false;
         }
         broken = new AtomicBoolean();
-        leader = PDGrpc.newStub(endpoints.channel(url));
+        leader = PDGrpc.newStub(storeEndpoints.channel(url));
+        PDGrpc.PDStub regions = PDGrpc.newStub(endpoints.channel(url));
         for (int i = 0; i < loader.stores(); i++) {
             streams.add(
                     (ClientCallStreamObserver<RegionHeartbeatRequest>)
-                            leader.regionHeartbeat(new Responses<>(this::onCommand, broken)));
+                            regions.regionHeartbeat(new Responses<>(this::onCommand, broken)));
         }
         return true;
     }
@@ -152,7 +162,7 @@ final class SteadyHeartbeats implements AutoCloseable {
 
     private void onCommand(RegionHeartbeatResponse command) {
         if (lostStore != 0
-                && command.hasChangePeer()
+                && (command.hasChangePeer() || command.hasChangePeerV2())
                 && loader
                         .heartbeat(RegionLoader.index(command.getRegionId()))
                         .getRegion()
