@@ -1,6 +1,7 @@
 package org.pdtoolkit.tests.bench.report;
 
 import java.util.List;
+import java.util.Locale;
 
 /**
  * A row of the report.
@@ -28,6 +29,16 @@ record Measure(String key, String theirs, String label, String unit, double fact
                     latency("warm 4x64 p99", "Timestamp latency, 256 callers, p99"),
                     latency("failover 4x64 p50", "256 callers, first 10 s of a new leader, p50"),
                     latency("failover 4x64 p99", "256 callers, first 10 s of a new leader, p99"),
+                    steady(200_000, "p99_ms", "timestamp p99", "ms"),
+                    steady(200_000, "p999_ms", "timestamp p99.9", "ms"),
+                    steady(200_000, "max_ms", "slowest timestamp", "ms"),
+                    steady(200_000, "cores", "CPU", "cores"),
+                    steady(200_000, "resident_mib", "memory", "MiB"),
+                    steady(1_000_000, "p99_ms", "timestamp p99", "ms"),
+                    steady(1_000_000, "p999_ms", "timestamp p99.9", "ms"),
+                    steady(1_000_000, "max_ms", "slowest timestamp", "ms"),
+                    steady(1_000_000, "cores", "CPU", "cores"),
+                    steady(1_000_000, "resident_mib", "memory", "MiB"),
                     rate("tso rate", "Unbatched timestamp requests"),
                     cost("tso cpu", "CPU per unbatched timestamp request", "µs", 1),
                     rate("get-region rate", "Region lookups"),
@@ -56,6 +67,11 @@ record Measure(String key, String theirs, String label, String unit, double fact
 
     private static Measure latency(String key, String label) {
         return cost("client " + key, label, "ms", 0.001);
+    }
+
+    private static Measure steady(int regions, String key, String what, String unit) {
+        String label = String.format(Locale.US, "Steady load of %,d regions, %s", regions, what);
+        return cost("steady " + regions + " " + key, label, unit, 1);
     }
 
     private static Measure rate(String key, String label) {
