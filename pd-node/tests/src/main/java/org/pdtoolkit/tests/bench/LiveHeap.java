@@ -29,11 +29,20 @@ public record LiveHeap(String histogram) {
     }
 
     public long instances(Class<?> type) {
+        return column(type, 1);
+    }
+
+    /** Returns the shallow size of one instance, or 0 if there is none. */
+    public long bytesEach(Class<?> type) {
+        return column(type, 2) / Math.max(1, instances(type));
+    }
+
+    private long column(Class<?> type, int index) {
         // A line is "<rank>: <objects> <bytes> <class>".
         return histogram
                 .lines()
                 .filter(line -> line.endsWith(" " + type.getName()))
-                .mapToLong(line -> Long.parseLong(line.strip().split(" +", 3)[1]))
+                .mapToLong(line -> Long.parseLong(line.strip().split(" +", 4)[index]))
                 .sum();
     }
 

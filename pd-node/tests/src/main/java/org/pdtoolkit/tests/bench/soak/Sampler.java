@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.cluster.region.RegionSyncBuffer;
+import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.tests.bench.LiveHeap;
 import org.pdtoolkit.tests.process.NodeProcess;
@@ -23,9 +24,7 @@ import org.pdtoolkit.tests.process.NodeProcess;
 final class Sampler {
     private static final int HISTOGRAM_LINES = 60;
     private static final double MIB = 1 << 20;
-
-    /** The heap that one region in the {@link RegionSyncBuffer} takes. */
-    private static final int REGION_BYTES = 450;
+    private static final long REPLICAS = 3;
 
     private final SoakCluster cluster;
     private final int regions;
@@ -59,9 +58,7 @@ final class Sampler {
         values.put(Measure.DATA_MIB, size(home.resolve("data").toFile()) / MIB);
         LiveHeap heap = LiveHeap.of(node.pid());
         values.put(Measure.HEAP_MIB, heap.mib());
-        long extra = Math.max(0, heap.instances(Region.class) - regions);
-        long old = Math.min(RegionSyncBuffer.KEPT_MAX, extra);
-        values.put(Measure.NET_HEAP_MIB, heap.mib() - old * REGION_BYTES / MIB);
+        values.put(Measure.NET_HEAP_MIB, netMib(heap, regions));
         Sample sample = new Sample(seconds, node.name(), node.pid(), leader, values);
         samples.add(sample);
         Map<String, Integer> seriesByName = new TreeMap<>();
@@ -71,6 +68,19 @@ final class Sampler {
         append(
                 home.resolve("heap-histograms"),
                 (sample.csv() + "\n" + heap.histogram()).lines().limit(HISTOGRAM_LINES).toList());
+    }
+
+    /**
+     * Returns the heap without the old versions in the {@link RegionSyncBuffer}. Their peers are
+     * counted separately, because a version shares them with the next one unless they changed.
+     */
+    static double netMib(LiveHeap heap, int regions) {
+        long extra = Math.max(0, heap.instances(Region.class) - regions);
+        long old = Math.min(RegionSyncBuffer.KEPT_MAX, extra);
+        long extraPeers = Math.max(0, heap.instances(Peer.class) - REPLICAS * regions);
+        long oldPeers = Math.min(REPLICAS * old, extraPeers);
+        long bytes = old * heap.bytesEach(Region.class) + oldPeers * heap.bytesEach(Peer.class);
+        return heap.mib() - bytes / MIB;
     }
 
     private static double metric(List<String> series, String name) {

@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.tests.bench.LiveHeap;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.wire.pdpb.Region;
 
@@ -38,6 +40,35 @@ class SoakChecksTest {
         IdCheck ids = new IdCheck(new Violations(logged::add));
         List.of(7L, 400_000L, 8L, 7L).forEach(ids::add);
         assertEquals(List.of("VIOLATION: id 7 was allocated twice"), logged);
+    }
+
+    /** Returns the net heap of a member with 20,000 regions and 16 MiB of other objects. */
+    private static double netMib(long extraRegions, long extraPeers) {
+        long regions = 20_000 + extraRegions;
+        long peers = 60_000 + extraPeers;
+        String histogram =
+                String.format(
+                        Locale.ROOT,
+                        """
+                           1:  %d  %d  org.pdtoolkit.schedule.region.Region
+                           2:  %d  %d  org.pdtoolkit.schedule.region.Peer
+                        Total  1000000  %d
+                        """,
+                        regions,
+                        regions * 168,
+                        peers,
+                        peers * 40,
+                        regions * 168 + peers * 40 + (16 << 20));
+        return Sampler.netMib(new LiveHeap(histogram), 20_000);
+    }
+
+    @Test
+    void theNetHeapIgnoresTheSyncBufferButNotRegionsBeyondIt() {
+        double empty = netMib(0, 0);
+        assertEquals(empty, netMib(20_000, 0), 0.01, "old versions that share their peers");
+        assertEquals(empty, netMib(20_000, 60_000), 0.01, "old versions with their own peers");
+        assertEquals(empty + 4.8, netMib(50_000, 0), 0.01, "leaked regions");
+        assertEquals(empty + 1.91, netMib(0, 50_000), 0.01, "leaked peers");
     }
 
     private static TsoHistory received(long time, long timestamp) {
