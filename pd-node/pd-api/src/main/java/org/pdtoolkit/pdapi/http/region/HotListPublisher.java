@@ -8,12 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Flow;
 import java.util.function.Function;
 import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.cluster.region.RegionStatistics.HotList;
 import org.pdtoolkit.cluster.region.RegionStatistics.HotStore;
-import org.pdtoolkit.net.port.FiniteBody;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.schedule.hot.Traffic;
 
@@ -21,19 +19,16 @@ import org.pdtoolkit.schedule.hot.Traffic;
  * Streams the hot peers and then the hot leaders to one client, a store at a time as it reads. A
  * store has up to 1,000 hot peers, and the whole list of a large cluster does not fit the heap.
  */
-final class HotListPublisher implements FiniteBody, Flow.Subscription {
+final class HotListPublisher extends ChunkPublisher {
     private final RegionStatistics statistics;
     private final Traffic traffic;
     private final List<Long> storeIds;
     private final Function<HotStore, Object> format;
-    private final Executor writers;
     private final GoJson.Parts parts = new GoJson.Parts();
-    private Flow.Subscriber<? super List<ByteBuffer>> client;
+    private final List<HotStore> fetched = new ArrayList<>();
 
-    /** Counts through the stores twice. The server requests one chunk at a time. */
+    /** Counts through the stores twice. */
     private int position;
-
-    private volatile boolean ended;
 
     /**
      * Creates a publisher.
@@ -47,64 +42,35 @@ final class HotListPublisher implements FiniteBody, Flow.Subscription {
             List<Long> storeIds,
             Function<HotStore, Object> format,
             Executor writers) {
+        super(writers);
         this.statistics = statistics;
         this.traffic = traffic;
         // Go sorts the keys of a map as text.
         this.storeIds =
                 storeIds.stream().sorted(Comparator.comparing(Long::toUnsignedString)).toList();
         this.format = format;
-        this.writers = writers;
     }
 
     @Override
-    public void subscribe(Flow.Subscriber<? super List<ByteBuffer>> subscriber) {
-        client = subscriber;
-        subscriber.onSubscribe(this);
-    }
-
-    @Override
-    public void request(long n) {
-        if (ended) {
-            return;
-        }
-        List<HotStore> found = new ArrayList<>();
+    CompletableFuture<?> fetch() {
         HotList list = new HotList(traffic, position >= storeIds.size());
         List<Long> store = List.of(storeIds.get(position % storeIds.size()));
-        CompletableFuture<Void> unused =
-                statistics
-                        .forEachHotStore(list, store, found::add)
-                        .thenRunAsync(() -> send(found), writers)
-                        .exceptionally(
-                                failure -> {
-                                    ended = true;
-                                    client.onError(failure);
-                                    return null;
-                                });
+        return statistics.forEachHotStore(list, store, fetched::add);
     }
 
-    private void send(List<HotStore> stores) {
-        byte[] chunk = parts.next(json -> write(json, stores));
-        boolean last = position == 2 * storeIds.size();
-        if (last) {
-            ended = true;
-        }
-        if (chunk.length == 0) {
-            // An empty chunk would end the body.
-            request(1);
-            return;
-        }
-        client.onNext(List.of(ByteBuffer.wrap(chunk)));
-        if (last) {
-            client.onComplete();
-        }
+    @Override
+    Chunk nextChunk() {
+        ByteBuffer bytes = ByteBuffer.wrap(parts.next(this::write));
+        fetched.clear();
+        return new Chunk(List.of(bytes), position == 2 * storeIds.size());
     }
 
-    private void write(JsonGenerator json, List<HotStore> stores) throws IOException {
+    private void write(JsonGenerator json) throws IOException {
         if (position == 0) {
             json.writeStartObject();
             json.writeObjectFieldStart("as_peer");
         }
-        for (HotStore store : stores) {
+        for (HotStore store : fetched) {
             json.writeFieldName(Long.toUnsignedString(store.storeId()));
             GoJson.value(json, format.apply(store));
         }
@@ -117,10 +83,5 @@ final class HotListPublisher implements FiniteBody, Flow.Subscription {
             json.writeEndObject();
             json.writeRaw('\n');
         }
-    }
-
-    @Override
-    public void cancel() {
-        ended = true;
     }
 }

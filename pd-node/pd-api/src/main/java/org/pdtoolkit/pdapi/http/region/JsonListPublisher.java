@@ -7,15 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Flow;
-import java.util.concurrent.RejectedExecutionException;
-import org.pdtoolkit.net.port.FiniteBody;
 import org.pdtoolkit.net.rest.GoJson;
 
 /**
  * Streams a JSON object whose last field is a long list, one chunk at a time as the client reads.
  */
-final class JsonListPublisher<T> implements FiniteBody {
+final class JsonListPublisher<T> extends ChunkPublisher {
     /** Elements per chunk; about 100 KiB. */
     static final int CHUNK_ELEMENTS = 256;
 
@@ -27,7 +24,7 @@ final class JsonListPublisher<T> implements FiniteBody {
     private final String head;
     private final Iterator<T> elements;
     private final ElementWriter<T> format;
-    private final Executor writers;
+    private boolean begun;
 
     /**
      * Creates a publisher for one subscriber.
@@ -37,78 +34,27 @@ final class JsonListPublisher<T> implements FiniteBody {
      */
     JsonListPublisher(
             String head, Iterator<T> elements, ElementWriter<T> format, Executor writers) {
+        super(writers);
         this.head = head;
         this.elements = elements;
         this.format = format;
-        this.writers = writers;
     }
 
     @Override
-    public void subscribe(Flow.Subscriber<? super List<ByteBuffer>> client) {
-        client.onSubscribe(new ChunkSubscription(client));
+    Chunk nextChunk() {
+        ByteBuffer start = buffer(begun ? "" : head);
+        ByteBuffer middle = ByteBuffer.wrap(GoJson.compact(this::write));
+        begun = true;
+        boolean last = !elements.hasNext();
+        return new Chunk(List.of(start, middle, buffer(last ? "]}" : "")), last);
     }
 
-    /**
-     * Serializes chunks on demand. The HTTP server requests the next chunk only after it has
-     * received the previous one, so only one thread runs here at a time.
-     */
-    private final class ChunkSubscription implements Flow.Subscription {
-        private final Flow.Subscriber<? super List<ByteBuffer>> client;
-        private boolean begun;
-        private volatile boolean cancelled;
-
-        ChunkSubscription(Flow.Subscriber<? super List<ByteBuffer>> client) {
-            this.client = client;
-        }
-
-        @Override
-        public void request(long n) {
-            try {
-                writers.execute(this::writeOrFail);
-            } catch (RejectedExecutionException e) {
-                client.onError(e);
+    private void write(JsonGenerator json) throws IOException {
+        for (int i = 0; i < CHUNK_ELEMENTS && elements.hasNext(); i++) {
+            if (begun || i > 0) {
+                json.writeRaw(',');
             }
-        }
-
-        private void writeOrFail() {
-            try {
-                write();
-            } catch (RuntimeException e) {
-                client.onError(e);
-            }
-        }
-
-        private void write() {
-            if (cancelled) {
-                return;
-            }
-            String start = begun ? "" : head;
-            byte[] piece = chunk(begun);
-            begun = true;
-            boolean last = !elements.hasNext();
-            // Ignore further requests after the last chunk.
-            cancelled = last;
-            client.onNext(List.of(buffer(start), ByteBuffer.wrap(piece), buffer(last ? "]}" : "")));
-            if (last) {
-                client.onComplete();
-            }
-        }
-
-        private byte[] chunk(boolean further) {
-            return GoJson.compact(
-                    json -> {
-                        for (int i = 0; i < CHUNK_ELEMENTS && elements.hasNext(); i++) {
-                            if (further || i > 0) {
-                                json.writeRaw(',');
-                            }
-                            format.write(json, elements.next());
-                        }
-                    });
-        }
-
-        @Override
-        public void cancel() {
-            cancelled = true;
+            format.write(json, elements.next());
         }
     }
 
