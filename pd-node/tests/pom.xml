@@ -135,6 +135,8 @@
           <skipITs>false</skipITs>
           <argLine>${test.jvm.arguments} -Dtest.fork=${surefire.forkNumber} -Dtest.packaged=true</argLine>
           <forkCount>${test.process.forks}</forkCount>
+          <!-- The default order depends on the file system, and can leave a long class running alone at the end. -->
+          <runOrder>alphabetical</runOrder>
           <excludedGroups>${test.excluded.groups}</excludedGroups>
           <reportsDirectory>${project.build.directory}/surefire-reports/${test.part}</reportsDirectory>
           <summaryFile>${project.build.directory}/surefire-reports/${test.part}/failsafe-summary.xml</summaryFile>

@@ -21,8 +21,8 @@ import org.pdtoolkit.tests.support.Await;
 public final class NodeProcess implements AutoCloseable {
     /**
      * JVM flags that reduce CPU cost for nodes that live only a few seconds. They avoid compiling
-     * rarely used methods, touching the pages of a large heap, and relocating the class-data
-     * archive.
+     * rarely used methods, touching the pages of a large heap, relocating the class-data archive,
+     * and loading the flight recorder.
      */
     private static final List<String> JVM_FLAGS =
             List.of(
@@ -33,6 +33,7 @@ public final class NodeProcess implements AutoCloseable {
                     "-Xshare:auto",
                     "-XX:+UnlockDiagnosticVMOptions",
                     "-XX:ArchiveRelocationMode=0",
+                    "-Dio.netty.jfr.enabled=false",
                     "-Xms48m",
                     "-Xmx256m");
 

@@ -1,6 +1,5 @@
 package org.pdtoolkit.tests.guides;
 
-import static net.bytebuddy.matcher.ElementMatchers.named;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -24,14 +23,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import net.bytebuddy.ByteBuddy;
-import net.bytebuddy.asm.Advice;
-import net.bytebuddy.dynamic.ClassFileLocator;
-import net.bytebuddy.pool.TypePool;
-import org.pdtoolkit.tests.process.NodeClasses;
+import org.pdtoolkit.tests.process.HostFaultWeaver;
+import org.pdtoolkit.tests.process.HostFaults;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.Pdctl;
-import org.pdtoolkit.tests.process.WovenJar;
 import org.pdtoolkit.tests.support.TestHttp;
 
 /**
@@ -84,16 +79,10 @@ final class FaultyHost implements AutoCloseable {
 
     /** Installs a pd-node with {@link HostFaults}, and a chronyc that corrects all clocks. */
     private void installPrograms() throws IOException {
-        Path jar = directory.resolve("woven.jar");
-        Map<String, byte[]> classes = new HashMap<>();
-        weave(classes, "org.pdtoolkit.server.SystemClock", "wallMillis", ShiftMillis.class);
-        weave(classes, "org.pdtoolkit.net.port.HttpDate", "of", ShiftDate.class);
-        weave(classes, "org.pdtoolkit.server.observe.DataDirMetrics", "available", Fill.class);
-        WovenJar.write(jar, classes, HostFaults.class);
         List<String> plain = NodeProcess.command(List.of());
         List<String> words = new ArrayList<>(plain.subList(0, plain.indexOf("-cp")));
         words.removeIf(word -> word.startsWith("-XX:SharedArchiveFile"));
-        words.addAll(NodeClasses.flagsWithOverrides(jar));
+        words.addAll(HostFaultWeaver.flags());
         host.install(
                 "pd-node",
                 """
@@ -109,39 +98,6 @@ final class FaultyHost implements AutoCloseable {
         // The members poll the files every 10 ms.
         host.install(
                 "chronyc", "#!/usr/bin/env bash\nrm -f \"$GUIDE_HOST\"/run/*.clock\nsleep 0.2\n");
-    }
-
-    private static void weave(
-            Map<String, byte[]> classes, String type, String method, Class<?> advice) {
-        ClassFileLocator locator = ClassFileLocator.ForClassLoader.of(advice.getClassLoader());
-        classes.put(
-                type,
-                new ByteBuddy()
-                        .decorate(TypePool.Default.of(locator).describe(type).resolve(), locator)
-                        .visit(Advice.to(advice).on(named(method)))
-                        .make()
-                        .getBytes());
-    }
-
-    private static final class ShiftMillis {
-        @Advice.OnMethodExit
-        static void exit(@Advice.Return(readOnly = false) long millis) {
-            millis += HostFaults.offsetMillis();
-        }
-    }
-
-    private static final class ShiftDate {
-        @Advice.OnMethodEnter
-        static void enter(@Advice.Argument(value = 0, readOnly = false) Instant time) {
-            time = time.plusMillis(HostFaults.offsetMillis());
-        }
-    }
-
-    private static final class Fill {
-        @Advice.OnMethodExit
-        static void exit(@Advice.Return(readOnly = false) long bytes) {
-            bytes = HostFaults.freeBytes(bytes);
-        }
     }
 
     GuideHost host() {

@@ -124,13 +124,23 @@ public final class GuideHost implements AutoCloseable {
                                             script.getFileName().toString(),
                                             List.of(script.toString())));
         }
-        // Uses the JVM flags and the class-data archive of the other process tests.
-        launcher("pd-node", NodeProcess.command(List.of()));
+        // Uses the JVM flags and the class-data archive of the other process tests, whose class
+        // path lacks the jars for certificates.
+        String certs = exec(List.of(ROOT.resolve("scripts/pd-node").toString()));
+        install(
+                "pd-node",
+                "#!/usr/bin/env bash\n[[ ${1-} != certs ]] || "
+                        + certs
+                        + exec(NodeProcess.command(List.of())));
     }
 
     private void launcher(String name, List<String> command) {
+        install(name, "#!/usr/bin/env bash\n" + exec(command));
+    }
+
+    private static String exec(List<String> command) {
         String words = command.stream().map(GuideHost::quote).collect(Collectors.joining(" "));
-        install(name, "#!/usr/bin/env bash\nexec " + words + " \"$@\"\n");
+        return "exec " + words + " \"$@\"\n";
     }
 
     private static String quote(String word) {

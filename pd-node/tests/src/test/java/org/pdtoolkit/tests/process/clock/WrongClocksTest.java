@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.bench.FailoverBench;
 import org.pdtoolkit.tests.bench.FailoverBench.Plan;
+import org.pdtoolkit.tests.process.HostFaultWeaver;
+import org.pdtoolkit.tests.process.HostFaults;
 import org.pdtoolkit.tests.process.LocalCluster;
-import org.pdtoolkit.tests.process.NodeClasses;
 import org.pdtoolkit.tests.process.NodeProcess;
 
 /** Repeatedly kills the leader while the members' wall clocks jump by up to an hour. */
@@ -35,9 +36,7 @@ class WrongClocksTest {
 
     @Test
     void timestampsNeitherRepeatNorStepBack() throws IOException {
-        Path jar = directory.resolve("woven.jar");
-        ClockWeaver.writeJar(jar);
-        List<String> woven = NodeClasses.flagsWithOverrides(jar);
+        List<String> woven = HostFaultWeaver.flags();
         try (LocalCluster cluster =
                 new LocalCluster(
                         List.of("file", "file", "file"),
@@ -45,7 +44,7 @@ class WrongClocksTest {
                         List.of(),
                         name -> {
                             List<String> flags = new ArrayList<>(woven);
-                            flags.add("-D" + WrongClock.CONTROL_FILE + "=" + controlFile(name));
+                            flags.add("-D" + HostFaults.CLOCK_FILE + "=" + controlFile(name));
                             return flags;
                         })) {
             cluster.start();

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.process.KvWriter;
 import org.pdtoolkit.tests.process.LocalCluster;
-import org.pdtoolkit.tests.process.NodeClasses;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.TsoClient;
 import org.pdtoolkit.tests.support.Await;
@@ -53,9 +52,7 @@ class CrashPointTest {
     /** Checks that no acknowledged write is lost and no timestamp is allocated twice. */
     @Test
     void nothingIsLostAtAnyCrashPoint() throws IOException {
-        Path jar = directory.resolve("woven.jar");
-        CrashWeaver.writeJar(jar);
-        List<String> woven = NodeClasses.flagsWithOverrides(jar);
+        List<String> woven = CrashWeaver.flags();
         try (LocalCluster cluster =
                 new LocalCluster(
                         List.of("file", "file", "file"),

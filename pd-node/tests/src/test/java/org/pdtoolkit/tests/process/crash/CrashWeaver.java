@@ -5,7 +5,7 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import net.bytebuddy.ByteBuddy;
@@ -22,8 +22,8 @@ import org.pdtoolkit.tests.process.WovenJar;
 final class CrashWeaver {
     private CrashWeaver() {}
 
-    /** Writes a jar with the instrumented classes, which goes first on the class path. */
-    static void writeJar(Path jar) throws IOException {
+    /** Returns the JVM flags that run a member with the instrumented classes. */
+    static List<String> flags() throws IOException {
         ClassFileLocator classes = ClassFileLocator.ForClassLoader.of(Crash.class.getClassLoader());
         TypePool types = TypePool.Default.of(classes);
         Map<String, DynamicType.Builder<?>> changed = new TreeMap<>();
@@ -45,7 +45,7 @@ final class CrashWeaver {
         }
         Map<String, byte[]> code = new TreeMap<>();
         changed.forEach((type, made) -> code.put(type, made.make().getBytes()));
-        WovenJar.write(jar, code, Crash.class);
+        return WovenJar.flags(code, Crash.class);
     }
 
     /** Marks the Byte Buddy advice parameter that receives the name of the crash point. */

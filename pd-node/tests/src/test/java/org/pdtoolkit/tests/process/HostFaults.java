@@ -1,17 +1,15 @@
-package org.pdtoolkit.tests.guides;
-
-import org.pdtoolkit.tests.process.ControlFile;
+package org.pdtoolkit.tests.process;
 
 /**
  * Runs inside a member and fakes two faults of its host that a test cannot cause without root: a
- * wrong clock and a full disk. See {@link FaultyHost}.
+ * wrong clock and a full disk. See {@link HostFaultWeaver}.
  */
 public final class HostFaults {
     /** System property with the path of a file that holds the clock offset in milliseconds. */
-    static final String CLOCK_FILE = "faults.clock";
+    public static final String CLOCK_FILE = "faults.clock";
 
     /** System property with the path of a file that holds the free disk space in bytes. */
-    static final String DISK_FILE = "faults.disk";
+    public static final String DISK_FILE = "faults.disk";
 
     /** The least free space without a fault, so that the real disk cannot fail a test. */
     private static final long HEALTHY_BYTES = 4L << 30;

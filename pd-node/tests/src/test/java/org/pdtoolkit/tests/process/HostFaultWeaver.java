@@ -1,0 +1,60 @@
+package org.pdtoolkit.tests.process;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import net.bytebuddy.ByteBuddy;
+import net.bytebuddy.asm.Advice;
+import net.bytebuddy.dynamic.ClassFileLocator;
+import net.bytebuddy.pool.TypePool;
+
+/** Inserts calls to {@link HostFaults} where the server reads its clock and its free disk space. */
+public final class HostFaultWeaver {
+    private HostFaultWeaver() {}
+
+    /** Returns the JVM flags that run a member with the instrumented classes. */
+    public static List<String> flags() throws IOException {
+        Map<String, byte[]> classes = new HashMap<>();
+        weave(classes, "org.pdtoolkit.server.SystemClock", "wallMillis", ShiftMillis.class);
+        weave(classes, "org.pdtoolkit.net.port.HttpDate", "of", ShiftDate.class);
+        weave(classes, "org.pdtoolkit.server.observe.DataDirMetrics", "available", Fill.class);
+        return WovenJar.flags(classes, HostFaults.class);
+    }
+
+    private static void weave(
+            Map<String, byte[]> classes, String type, String method, Class<?> advice) {
+        ClassFileLocator locator = ClassFileLocator.ForClassLoader.of(advice.getClassLoader());
+        classes.put(
+                type,
+                new ByteBuddy()
+                        .decorate(TypePool.Default.of(locator).describe(type).resolve(), locator)
+                        .visit(Advice.to(advice).on(named(method)))
+                        .make()
+                        .getBytes());
+    }
+
+    private static final class ShiftMillis {
+        @Advice.OnMethodExit
+        static void exit(@Advice.Return(readOnly = false) long millis) {
+            millis += HostFaults.offsetMillis();
+        }
+    }
+
+    private static final class ShiftDate {
+        @Advice.OnMethodEnter
+        static void enter(@Advice.Argument(value = 0, readOnly = false) Instant time) {
+            time = time.plusMillis(HostFaults.offsetMillis());
+        }
+    }
+
+    private static final class Fill {
+        @Advice.OnMethodExit
+        static void exit(@Advice.Return(readOnly = false) long bytes) {
+            bytes = HostFaults.freeBytes(bytes);
+        }
+    }
+}
