@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +27,18 @@ import org.pdtoolkit.tests.support.LongSlice;
 class PlantedBugsTest {
     private static final int SEEDS_MAX = Integer.getInteger("sim.search", 2000);
     private static final long NONE = -1;
+
+    /**
+     * Seeds that are tried first, for the bugs with the longest searches. A change to the server
+     * can outdate one, which only costs time: the search then starts at 1, and prints the new seed.
+     */
+    private static final Map<Enum<?>, Long> KNOWN_SEEDS =
+            Map.of(
+                    PatchedBug.PROMISE_FORGOTTEN_AT_RESTART, 151L,
+                    PatchedBug.TRANSFER_WITHOUT_STOPPING_TIMESTAMPS, 11L,
+                    OperatorBug.REMOVAL_NOT_STORED, 23L,
+                    OperatorBug.UNREGISTERED_STORES_IGNORED, 4L,
+                    OperatorBug.JOIN_AS_VOTER, 7L);
 
     @BeforeAll
     static void silence() {
@@ -53,8 +67,7 @@ class PlantedBugsTest {
     @MethodSource("serverBugs")
     void isFoundInTheWholeServer(ServerBug bug) {
         PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
-        Object found =
-                product.call("tests.sim.PlantedBugsTest", "firstServerSeed", bug.violation());
+        Object found = product.call("tests.sim.PlantedBugsTest", "firstServerSeed", bug.name());
 
         requireFound(bug, (long) found);
     }
@@ -102,26 +115,29 @@ class PlantedBugsTest {
      */
     static long firstSeedOf(String name, int seeds) {
         PatchedBug bug = PatchedBug.valueOf(name);
-        return firstFailure(bug::scenario, seeds, "");
+        return firstFailure(bug, bug::scenario, seeds, "");
     }
 
     /** Like {@link #firstSeedOf}, for a seed of the whole server that fails as expected. */
-    static long firstServerSeed(String violation) {
-        return firstFailure(ServerSimulation::new, SEEDS_MAX, violation);
+    static long firstServerSeed(String name) {
+        ServerBug bug = ServerBug.valueOf(name);
+        return firstFailure(bug, ServerSimulation::new, SEEDS_MAX, bug.violation());
     }
 
     static long firstOperatorSeed(String name) {
         OperatorBug bug = OperatorBug.valueOf(name);
-        return firstFailure(bug::scenario, SEEDS_MAX, bug.violation());
+        return firstFailure(bug, bug::scenario, SEEDS_MAX, bug.violation());
     }
 
-    private static long firstSeedThatShows(Mutation mutation, int seeds) {
-        return firstFailure(seed -> new Simulation(seed, mutation), seeds, "");
+    private static long firstSeedThatShows(PlantedBug bug, int seeds) {
+        return firstFailure(bug, seed -> new Simulation(seed, bug), seeds, "");
     }
 
     private static long firstFailure(
-            LongFunction<Scenario> scenarios, int seeds, String violation) {
-        for (long seed = 1; seed <= seeds; seed++) {
+            Enum<?> bug, LongFunction<Scenario> scenarios, int seeds, String violation) {
+        LongStream known = LongStream.of(KNOWN_SEEDS.getOrDefault(bug, 1L));
+        for (long seed :
+                LongStream.concat(known, LongStream.rangeClosed(1, seeds)).distinct().toArray()) {
             try {
                 scenarios.apply(seed).run();
             } catch (AssertionError found) {
