@@ -69,6 +69,7 @@ public final class PlacementDriver
     private final WriteDrain writes = new WriteDrain();
     private final ReplicatedKv store;
     private final IdPool idPool = new IdPool();
+    private final ConfirmationWait confirmation;
 
     /**
      * The service that the leader runs once the cluster is bootstrapped. Set before {@link #start}.
@@ -122,6 +123,7 @@ public final class PlacementDriver
         this.events = events;
         this.peers = peers;
         this.store = kv;
+        this.confirmation = new ConfirmationWait(time, owner);
         this.identity =
                 new ClusterIdLoader(
                         this.kv, consensus, time, config.entropy(), events, this::onClusterId);
@@ -164,6 +166,7 @@ public final class PlacementDriver
         Services current = services;
         if (current != null) {
             current.tick();
+            confirmation.poll();
         } else if (recovery != null) {
             recovery.tick();
         } else {
@@ -184,6 +187,7 @@ public final class PlacementDriver
                         done.complete(null);
                     } else {
                         services.stop();
+                        confirmation.poll();
                         services.history.afterStopNote(() -> done.complete(null));
                     }
                 });
@@ -406,10 +410,7 @@ public final class PlacementDriver
     @Override
     public CompletableFuture<Long> allocateIds(int count) {
         return onOwner(
-                current ->
-                        serving() || loadingLeader().isPresent()
-                                ? current.ids.allocate(count)
-                                : failed(PlacementError.NOT_LEADER, "not leader"));
+                current -> confirmation.run(timestampTerm, () -> current.ids.allocate(count)));
     }
 
     @Override
@@ -526,10 +527,9 @@ public final class PlacementDriver
 
     @Override
     public CompletableFuture<OpResult.Txn> write(Op.Txn txn) {
-        ServingTerm current = servingTerm;
-        return current == null || !current.serving()
-                ? failed(PlacementError.NOT_LEADER, "not leader")
-                : new LeaderWriter(store, current.term()).write(txn);
+        // A bypassed member's "cluster" thread is stalled, and could not end a wait.
+        ServingTerm current = isBypassed() ? null : servingTerm;
+        return confirmation.run(current, () -> new LeaderWriter(store, current.term()).write(txn));
     }
 
     private Optional<Member> member(long id) {
@@ -552,11 +552,7 @@ public final class PlacementDriver
 
     private <T> CompletableFuture<T> whileServing(
             Function<Services, CompletableFuture<T>> request) {
-        return onOwner(
-                current ->
-                        serving()
-                                ? request.apply(current)
-                                : failed(PlacementError.NOT_LEADER, "not leader"));
+        return onOwner(current -> confirmation.run(servingTerm, () -> request.apply(current)));
     }
 
     /** Runs {@code request} on the "cluster" thread and forwards its result. */

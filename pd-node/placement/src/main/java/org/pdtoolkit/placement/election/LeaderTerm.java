@@ -94,7 +94,7 @@ public final class LeaderTerm {
     }
 
     /** Returns whether this member has given up this leadership. */
-    boolean ended() {
+    public boolean ended() {
         return leaseDeadlineNanos == Long.MIN_VALUE;
     }
 
