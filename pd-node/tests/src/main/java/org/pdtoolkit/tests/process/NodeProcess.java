@@ -44,6 +44,7 @@ public final class NodeProcess implements AutoCloseable {
     private final List<String> command;
     private final Path log;
     private final Map<String, String> variables = new HashMap<>();
+    private List<String> removedVariables = List.of();
     private Process process;
 
     /**
@@ -81,6 +82,15 @@ public final class NodeProcess implements AutoCloseable {
     /** Adds environment variables for the node. Call this before the first start. */
     public NodeProcess with(Map<String, String> environment) {
         variables.putAll(environment);
+        return this;
+    }
+
+    /**
+     * Removes the JVM's option variables from the node's environment. A JVM prints them before it
+     * runs any code, so it could not start while its log is stalled.
+     */
+    public NodeProcess withoutJvmVariables() {
+        removedVariables = List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
         return this;
     }
 
@@ -127,6 +137,7 @@ public final class NodeProcess implements AutoCloseable {
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(key -> key.startsWith("PD_NODE_") || key.startsWith("ETCD_"));
         environment.putAll(variables);
+        removedVariables.forEach(environment::remove);
         builder.redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
         builder.redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

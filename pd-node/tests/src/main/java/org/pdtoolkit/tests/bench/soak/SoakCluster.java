@@ -109,6 +109,7 @@ final class SoakCluster implements AutoCloseable {
             int peerPort = URI.create(local.clientUrl(member)).getPort() + 1;
             proxies.put(member, new DelayProxy(proxyPort(member), peerPort, 0));
             local.node(member)
+                    .withoutJvmVariables()
                     .with(
                             Map.of(
                                     "PD_NODE_ADVERTISE_PEER_URLS",
