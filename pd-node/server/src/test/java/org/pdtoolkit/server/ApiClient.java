@@ -192,7 +192,10 @@ final class ApiClient implements AutoCloseable {
                 headers);
         call.request(1);
         call.sendMessage((Q) request);
-        call.halfClose();
+        // Closing a sync stream ends it, which would race with its first response.
+        if (!method.equals(PDGrpc.getSyncRegionsMethod())) {
+            call.halfClose();
+        }
         Response response = first.join();
         call.cancel("the first response is enough", null);
         return response;

@@ -93,6 +93,7 @@ class ReadCostTest {
                         "POST /pd/api/v1/config",
                         "{\"max-replicas\":1,\"patrol-region-interval\":\"1h\"}");
                 report(node, cluster, FEW);
+                assertSyncStartsWithRegions(client);
                 // The first call of an endpoint adds its metrics.
                 reads.forEach(row -> client.call(row.target(), row.request()));
                 Map<Row, Cost> small = new LinkedHashMap<>();
@@ -124,6 +125,14 @@ class ReadCostTest {
                     && EndpointTable.ofRpc(words[0]).effect() == EndpointTable.Effect.READ;
         }
         return words[0].equals("GET");
+    }
+
+    /** Sizes are comparable only if the client gets the stream's first batch every time. */
+    private static void assertSyncStartsWithRegions(ApiClient client) {
+        for (int i = 0; i < TRIES_MAX; i++) {
+            String first = client.require("pdpb.PD/SyncRegions", "").text();
+            assertTrue(first.contains("regions {"), first);
+        }
     }
 
     private static void assertScansNeedMemory(ApiClient client) {
