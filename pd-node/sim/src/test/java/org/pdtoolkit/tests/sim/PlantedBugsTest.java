@@ -48,7 +48,7 @@ class PlantedBugsTest {
     @ParameterizedTest
     @EnumSource
     void isFound(PlantedBug bug) {
-        requireFound(bug, firstSeedThatShows(bug, SEEDS_MAX));
+        requireFound(bug, findSeedThatShows(bug, SEEDS_MAX));
     }
 
     @ParameterizedTest
@@ -56,7 +56,7 @@ class PlantedBugsTest {
     void isFound(PatchedBug bug) {
         PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
         Object found =
-                product.call("tests.sim.PlantedBugsTest", "firstSeedOf", bug.name(), SEEDS_MAX);
+                product.call("tests.sim.PlantedBugsTest", "findSeedOf", bug.name(), SEEDS_MAX);
         requireFound(bug, (long) found);
     }
 
@@ -67,7 +67,7 @@ class PlantedBugsTest {
     @MethodSource("serverBugs")
     void isFoundInTheWholeServer(ServerBug bug) {
         PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
-        Object found = product.call("tests.sim.PlantedBugsTest", "firstServerSeed", bug.name());
+        Object found = product.call("tests.sim.PlantedBugsTest", "findServerSeed", bug.name());
 
         requireFound(bug, (long) found);
     }
@@ -80,7 +80,7 @@ class PlantedBugsTest {
     @EnumSource
     void isFoundByTheOperator(OperatorBug bug) {
         PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
-        Object found = product.call("tests.sim.PlantedBugsTest", "firstOperatorSeed", bug.name());
+        Object found = product.call("tests.sim.PlantedBugsTest", "findOperatorSeed", bug.name());
 
         requireFound(bug, (long) found);
     }
@@ -106,34 +106,34 @@ class PlantedBugsTest {
     void theUnchangedProductPasses() {
         PatchedClasses product = new PatchedClasses("org.pdtoolkit.", List.of());
         String bug = PatchedBug.CONFIGURATION_NOT_STORED.name();
-        assertEquals(NONE, (long) product.call("tests.sim.PlantedBugsTest", "firstSeedOf", bug, 3));
+        assertEquals(NONE, (long) product.call("tests.sim.PlantedBugsTest", "findSeedOf", bug, 3));
     }
 
     /**
-     * Searches for the first seed that fails. Called inside the class loader that holds the patched
+     * Searches for a seed that shows a bug. Called inside the class loader that holds the patched
      * production code.
      */
-    static long firstSeedOf(String name, int seeds) {
+    static long findSeedOf(String name, int seeds) {
         PatchedBug bug = PatchedBug.valueOf(name);
-        return firstFailure(bug, bug::scenario, seeds, "");
+        return findFailure(bug, bug::scenario, seeds, "");
     }
 
-    /** Like {@link #firstSeedOf}, for a seed of the whole server that fails as expected. */
-    static long firstServerSeed(String name) {
+    /** Like {@link #findSeedOf}, for a seed of the whole server that fails as expected. */
+    static long findServerSeed(String name) {
         ServerBug bug = ServerBug.valueOf(name);
-        return firstFailure(bug, ServerSimulation::new, SEEDS_MAX, bug.violation());
+        return findFailure(bug, ServerSimulation::new, SEEDS_MAX, bug.violation());
     }
 
-    static long firstOperatorSeed(String name) {
+    static long findOperatorSeed(String name) {
         OperatorBug bug = OperatorBug.valueOf(name);
-        return firstFailure(bug, bug::scenario, SEEDS_MAX, bug.violation());
+        return findFailure(bug, bug::scenario, SEEDS_MAX, bug.violation());
     }
 
-    private static long firstSeedThatShows(PlantedBug bug, int seeds) {
-        return firstFailure(bug, seed -> new Simulation(seed, bug), seeds, "");
+    private static long findSeedThatShows(PlantedBug bug, int seeds) {
+        return findFailure(bug, seed -> new Simulation(seed, bug), seeds, "");
     }
 
-    private static long firstFailure(
+    private static long findFailure(
             Enum<?> bug, LongFunction<Scenario> scenarios, int seeds, String violation) {
         LongStream known = LongStream.of(KNOWN_SEEDS.getOrDefault(bug, 1L));
         for (long seed :
