@@ -33,13 +33,14 @@ class ReleaseScriptsTest {
             """;
 
     /**
-     * Returns the names of the scripts. A release's script is frozen when the release begins, so
-     * the commands that it gains later are in a second one, whose name ends in "-final".
+     * Returns the names of the scripts of all releases but the one in development. Where a script
+     * was frozen before its release was complete, a second one ends in "-final".
      */
     private static List<String> scripts() throws IOException {
         return Files.readAllLines(GuideHost.ROOT.resolve("pd-node/docs/CHANGELOG.md")).stream()
                 .filter(line -> line.startsWith("## "))
                 .map(line -> line.substring(3))
+                .skip(1)
                 .sorted()
                 .flatMap(
                         release ->

@@ -30,8 +30,8 @@ import org.pdtoolkit.tests.support.Elections;
  * property {@code upgrade.from} names a built checkout to use instead.
  */
 class RollingUpgradeTest {
-    /** The commit of the previous release, 0.7.0. */
-    private static final String RELEASE = "6604d908";
+    /** The commit of the previous release, 0.8.0. */
+    private static final String RELEASE = "cad60bc6";
 
     private static final String LEADER_CHANGES = "pdctl member history -o raw --jq '.[].cause'";
 
