@@ -128,6 +128,13 @@ class BuildScriptsTest {
     }
 
     @Test
+    void aTrainingThatTimedOutIsReportedAndRepeated() {
+        builds("DURING_BUILD='echo class-data: warning: timed out' scripts/package 2>~/errors");
+        assertTrue(shell.run("cat errors").contains("class-data: warning: timed out"));
+        assertEquals(1, builds("scripts/package; scripts/package").size());
+    }
+
+    @Test
     void anIncompleteBuildIsRepeated() {
         assertEquals(2, builds("! DURING_BUILD='exit 1' scripts/package; scripts/package").size());
         assertEquals(1, builds("rm pdctl/target/dist/lib/*; scripts/build; scripts/build").size());
