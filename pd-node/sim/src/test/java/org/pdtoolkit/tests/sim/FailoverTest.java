@@ -18,11 +18,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.group.MemberChanges;
 import org.pdtoolkit.member.group.ReconfigurationRules;
+import org.pdtoolkit.member.start.ColdStart;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
@@ -113,6 +116,35 @@ class FailoverTest {
 
         Node leader() {
             return nodes.stream().filter(Node::serving).findFirst().orElseThrow();
+        }
+
+        /** Adds a learner through the leader, and returns its node, which is not started yet. */
+        Node addLearner(String name) {
+            Node leader = leader();
+            MemberChanges.Changed added =
+                    await(
+                            leader.runtime()
+                                    .members()
+                                    .add(List.of(SimulationOptions.peerUrlOf(name)), true));
+            ColdStart.Joining joining =
+                    new ColdStart.Joining(
+                            leader.runtime().raftClusterId(), added.member(), added.members());
+            Node node =
+                    new Node(
+                            world,
+                            network,
+                            invariants,
+                            leader.options,
+                            nodes.size() + 1,
+                            name,
+                            new Node.Newcomer(joining));
+            nodes.add(node);
+            return node;
+        }
+
+        <T> T await(CompletableFuture<T> result) {
+            await(result::isDone);
+            return result.join();
         }
 
         void separate(Node one, Node other, long nanos) {
@@ -219,10 +251,11 @@ class FailoverTest {
         }
     }
 
-    @Test
-    void aRemovedLeaderVotesUntilTheOthersKnowOfItsRemoval() {
+    @ParameterizedTest
+    @EnumSource
+    void theClusterSurvivesAFaultDuringARemoval(MemberRemoval.Fault fault) {
         for (long seed = 1; seed <= SEEDS / 3; seed++) {
-            new LeaderRemoval(seed).run();
+            new MemberRemoval(seed, fault).run();
         }
     }
 

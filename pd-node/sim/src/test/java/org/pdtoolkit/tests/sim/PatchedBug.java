@@ -65,7 +65,54 @@ enum PatchedBug {
     REMOVED_MEMBER_LEAVES_AT_ONCE(member("RemovalShutdown.java", "|| mostKnow()", "|| true")) {
         @Override
         Scenario scenario(long seed) {
-            return new LeaderRemoval(seed);
+            return new MemberRemoval(seed, MemberRemoval.Fault.BROKEN_LINK);
+        }
+    },
+
+    /**
+     * The bug: a removed member with the longer log rejects the only remaining voter, which never
+     * learns that it needs no vote.
+     */
+    REJECTED_VOTE_HIDES_THE_COMMIT(
+            "nobody serves", member("RaftSetup.java", ".commitByVote(true)", "")) {
+        @Override
+        Scenario scenario(long seed) {
+            return new MemberRemoval(seed, MemberRemoval.Fault.LONGER_LOG);
+        }
+    },
+
+    /** The bug: a removed member exits on the confirmation of a learner, while a voter needs it. */
+    LEARNER_CONFIRMS_A_REMOVAL(
+            "nobody serves",
+            member("PeerCallbacks.java", "&& (self == null || !self.learner())", "")) {
+        @Override
+        Scenario scenario(long seed) {
+            return new MemberRemoval(seed, MemberRemoval.Fault.ONLY_A_LEARNER_KNOWS);
+        }
+    },
+
+    /** The bug: a removed member ignores a voter that its stale list has as a learner. */
+    CONFIRMATION_JUDGED_BY_A_STALE_LIST(
+            "does not exit",
+            member(
+                    "RemovalShutdown.java",
+                    "toldNanos.compareAndSet(",
+                    "if (membership.find(peer) == null || !membership.find(peer).learner())"
+                            + " toldNanos.compareAndSet(")) {
+        @Override
+        Scenario scenario(long seed) {
+            return new MemberRemoval(seed, MemberRemoval.Fault.STALE_LIST);
+        }
+    },
+
+    /** The bug: a removed leader keeps its term after a failed transfer, and serves again. */
+    REMOVED_LEADER_RESUMES(
+            "may serve again",
+            member("loop/ConsensusLoop.java", " && !leaving && !removed", " && !leaving"),
+            member("loop/ConsensusLoop.java", ".from(voter)", ".from(raft.id())")) {
+        @Override
+        Scenario scenario(long seed) {
+            return new MemberRemoval(seed, MemberRemoval.Fault.FAILED_TRANSFER);
         }
     },
 
@@ -87,9 +134,15 @@ enum PatchedBug {
                     "sinceNanos.compareAndSet(0, context.now() | 1)",
                     "false"));
 
+    private final String violation;
     private final List<Patch> patches;
 
     PatchedBug(Patch... patches) {
+        this("", patches);
+    }
+
+    PatchedBug(String violation, Patch... patches) {
+        this.violation = violation;
 
         this.patches = List.of(patches);
     }
@@ -97,6 +150,11 @@ enum PatchedBug {
     /** Returns the run in which to look for this bug. */
     Scenario scenario(long seed) {
         return new Simulation(seed, Mutation.NONE);
+    }
+
+    /** Returns a part of the message with which the run must fail. */
+    String violation() {
+        return violation;
     }
 
     List<Patch> patches() {

@@ -47,6 +47,7 @@ class PlantedBugsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("release")
     void isFound(PlantedBug bug) {
         requireFound(bug, findSeedThatShows(bug, SEEDS_MAX));
     }
@@ -78,11 +79,17 @@ class PlantedBugsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("release")
     void isFoundByTheOperator(OperatorBug bug) {
         PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
         Object found = product.call("tests.sim.PlantedBugsTest", "findOperatorSeed", bug.name());
 
         requireFound(bug, (long) found);
+    }
+
+    @Test
+    void aBugInARestoreIsFound() {
+        isFoundByTheOperator(OperatorBug.SECOND_RESTORE_REPEATS_TIMESTAMPS);
     }
 
     /** Fails in the normal suite when a change to production code outdates a patch. */
@@ -115,7 +122,7 @@ class PlantedBugsTest {
      */
     static long findSeedOf(String name, int seeds) {
         PatchedBug bug = PatchedBug.valueOf(name);
-        return findFailure(bug, bug::scenario, seeds, "");
+        return findFailure(bug, bug::scenario, seeds, bug.violation());
     }
 
     /** Like {@link #findSeedOf}, for a seed of the whole server that fails as expected. */

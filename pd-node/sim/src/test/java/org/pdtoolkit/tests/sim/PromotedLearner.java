@@ -1,10 +1,7 @@
 package org.pdtoolkit.tests.sim;
 
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.MemberChanges;
-import org.pdtoolkit.member.start.ColdStart;
 
 /** A learner is promoted, and loses its power before its applied state is on disk. */
 final class PromotedLearner implements Scenario {
@@ -24,20 +21,7 @@ final class PromotedLearner implements Scenario {
         World world = cluster.world;
         Node leader = cluster.leader();
         MemberChanges changes = leader.runtime().members();
-        MemberChanges.Changed added =
-                await(changes.add(List.of(SimulationOptions.peerUrlOf("pd2")), true));
-        ColdStart.Joining joining =
-                new ColdStart.Joining(
-                        leader.runtime().raftClusterId(), added.member(), added.members());
-        Node node =
-                new Node(
-                        world,
-                        cluster.network,
-                        cluster.invariants,
-                        leader.options,
-                        2,
-                        "pd2",
-                        new Node.Newcomer(joining));
+        Node node = cluster.addLearner("pd2");
         // The second start syncs the state in which the member is a learner.
         for (int start = 0; start < 2; start++) {
             node.kill();
@@ -46,7 +30,7 @@ final class PromotedLearner implements Scenario {
             Consensus view = node.runtime().consensus();
             world.check(view.isLearner() && !view.isCatchingUp(), "pd2 is not a learner");
         }
-        await(changes.promote(node.memberId()));
+        cluster.await(changes.promote(node.memberId()));
         cluster.await(() -> !node.runtime().consensus().isLearner());
         node.losePower();
         node.start();
@@ -56,10 +40,5 @@ final class PromotedLearner implements Scenario {
                                 !node.runtime().consensus().isLearner(),
                                 "pd2 answers as a learner again"));
         world.runFor(3 * World.SECOND);
-    }
-
-    private <T> T await(CompletableFuture<T> result) {
-        cluster.await(result::isDone);
-        return result.join();
     }
 }

@@ -94,30 +94,10 @@ class SimulationTest {
     @Test
     @Tag("slow")
     @Tag("long")
+    @Tag("search")
     void promisesHoldForLong() {
         runner.runAll(Seeds.ofLongRun(SEEDS + 1L, SEEDS));
         runner.runAll(Seeds.ofLongRun(LONG_FIRST, LONG_SEEDS));
-    }
-
-    /**
-     * Regression seeds for bugs that the simulation has found.
-     *
-     * <ul>
-     *   <li>290: a stalled former leader revoked leases that the new leader had renewed.
-     *   <li>1010583: a member that knew of its removal had the longer log, and could not vote for
-     *       the only remaining member.
-     *   <li>1015285: a removed leader resumed serving after a failed transfer.
-     *   <li>1010655: a removed member exited after a learner confirmed the removal, but the only
-     *       voter still needed its vote.
-     *   <li>1004757: a removed member with a stale list mistook a voter for a learner, and never
-     *       exited.
-     * </ul>
-     */
-    @ParameterizedTest
-    @Tag("slow")
-    @ValueSource(longs = {290, 1_004_757, 1_010_583, 1_010_655, 1_015_285})
-    void whatWasFoundStaysFixed(long seed) {
-        runner.run(seed);
     }
 
     @ParameterizedTest
