@@ -20,7 +20,8 @@ public final class ClusterLayout {
      * @param advertised maps a peer port to the port that the other members dial; called once per
      *     member, so it may open a proxy
      */
-    ClusterLayout(List<String> names, String scheme, int firstPort, IntUnaryOperator advertised) {
+    public ClusterLayout(
+            List<String> names, String scheme, int firstPort, IntUnaryOperator advertised) {
         this.names = List.copyOf(names);
         this.scheme = scheme;
         this.firstPort = firstPort;
@@ -62,7 +63,7 @@ public final class ClusterLayout {
                 "--initial-cluster=" + initialCluster);
     }
 
-    String advertisedPeerUrl(String name) {
+    public String advertisedPeerUrl(String name) {
         return advertisedPeerUrls.get(names.indexOf(name));
     }
 

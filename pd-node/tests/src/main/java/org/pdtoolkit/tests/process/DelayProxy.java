@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -14,7 +13,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -54,13 +53,23 @@ public final class DelayProxy implements AutoCloseable {
 
     private final ServerSocket listener;
     private final int targetPort;
+    private final Function<Socket, String> callerNames;
     private final SplittableRandom seeds;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private volatile Link link = Link.PERFECT;
-    private volatile Predicate<String> broken = greeting -> false;
+    private volatile Predicate<String> broken = caller -> false;
 
     /** Starts forwarding {@code port} to {@code targetPort}, at first without a delay. */
     public DelayProxy(int port, int targetPort, long seed) {
+        this(port, targetPort, seed, socket -> "");
+    }
+
+    /**
+     * Starts forwarding, and names the caller of each accepted socket for {@link
+     * #breakConnections}.
+     */
+    public DelayProxy(int port, int targetPort, long seed, Function<Socket, String> callerNames) {
+        this.callerNames = callerNames;
         this.targetPort = targetPort;
         this.seeds = new SplittableRandom(seed);
         try {
@@ -80,10 +89,10 @@ public final class DelayProxy implements AutoCloseable {
      * Breaks current and future connections. A broken connection stays open and drops all data, and
      * is closed at its next data once it no longer matches.
      *
-     * @param greetings selects the connections by their first bytes, decoded as Latin-1
+     * @param callers selects the connections by the name of the caller
      */
-    public void breakConnections(Predicate<String> greetings) {
-        broken = greetings;
+    public void breakConnections(Predicate<String> callers) {
+        broken = callers;
     }
 
     private void accept() {
@@ -92,9 +101,9 @@ public final class DelayProxy implements AutoCloseable {
             try {
                 client = listener.accept();
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
-                AtomicReference<String> greeting = new AtomicReference<>();
-                forward(client, server, greeting);
-                forward(server, client, greeting);
+                String caller = callerNames.apply(client);
+                forward(client, server, caller);
+                forward(server, client, caller);
             } catch (IOException e) {
                 // The target is not listening, so the client must not stay connected.
                 closeQuietly(client);
@@ -102,21 +111,17 @@ public final class DelayProxy implements AutoCloseable {
         }
     }
 
-    private void forward(Socket from, Socket to, AtomicReference<String> greeting)
-            throws IOException {
+    private void forward(Socket from, Socket to, String caller) throws IOException {
         sockets.add(to);
         to.setTcpNoDelay(true);
         BlockingQueue<Segment> inFlight = new ArrayBlockingQueue<>(SEGMENTS_IN_FLIGHT_MAX);
         SplittableRandom random = seeds.split();
-        start(() -> receive(from, inFlight, random, greeting));
+        start(() -> receive(from, inFlight, random, caller));
         start(() -> deliver(inFlight, to));
     }
 
     private void receive(
-            Socket from,
-            BlockingQueue<Segment> inFlight,
-            SplittableRandom random,
-            AtomicReference<String> greeting)
+            Socket from, BlockingQueue<Segment> inFlight, SplittableRandom random, String caller)
             throws InterruptedException {
         byte[] buffer = new byte[SEGMENT_BYTES];
         boolean dropped = false;
@@ -127,10 +132,7 @@ public final class DelayProxy implements AutoCloseable {
             } catch (IOException e) {
                 length = 0;
             }
-            if (greeting.get() == null) {
-                greeting.set(new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
-            }
-            if (length > 0 && broken.test(greeting.get())) {
+            if (length > 0 && broken.test(caller)) {
                 dropped = true;
                 continue;
             }

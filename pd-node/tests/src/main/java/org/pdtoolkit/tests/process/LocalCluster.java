@@ -18,7 +18,7 @@ import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.pdpb.Member;
 
 /** A static cluster of real processes on loopback: members pd1, pd2, … */
-public final class LocalCluster implements AutoCloseable {
+public class LocalCluster implements AutoCloseable {
 
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<String> clientUrls = new ArrayList<>();
@@ -96,9 +96,11 @@ public final class LocalCluster implements AutoCloseable {
         endpoints = new PdEndpoints(clientUrls);
     }
 
-    private LocalCluster(List<String> urls) {
-        clientUrls.addAll(urls);
-        endpoints = new PdEndpoints(clientUrls);
+    /** Creates a cluster of nodes that are not started yet, in the order of the endpoints' URLs. */
+    public LocalCluster(List<NodeProcess> nodes, PdEndpoints endpoints) {
+        this.nodes.addAll(nodes);
+        this.endpoints = endpoints;
+        clientUrls.addAll(endpoints.urls());
     }
 
     /**
@@ -117,7 +119,7 @@ public final class LocalCluster implements AutoCloseable {
             IntUnaryOperator advertised) {
         ClusterLayout layout =
                 new ClusterLayout(ClusterLayout.numberedNames(size), "http", firstPort, advertised);
-        LocalCluster cluster = new LocalCluster(layout.clientUrls());
+        LocalCluster cluster = new LocalCluster(List.of(), new PdEndpoints(layout.clientUrls()));
         for (String name : layout.names()) {
             List<String> command = new ArrayList<>(program);
             command.addAll(layout.flags(name, data.resolve(name)));
@@ -142,7 +144,8 @@ public final class LocalCluster implements AutoCloseable {
                 name -> List.of("--enable-local-tso=true", "--zone=" + datacentres.get(name)));
     }
 
-    private static List<String> flags(TlsFiles tls) {
+    /** Returns the flags that make a member use these files. */
+    public static List<String> flags(TlsFiles tls) {
         List<String> flags =
                 new ArrayList<>(List.of("--cert=" + tls.certificate(), "--key=" + tls.key()));
         tls.authority().ifPresent(file -> flags.add("--cacert=" + file));

@@ -16,7 +16,7 @@ import org.pdtoolkit.tests.support.Await;
 /**
  * One pd-node in a separate process, with the class path of {@link NodeClasses}.
  *
- * <p>Not thread-safe.
+ * <p>Not thread-safe, except for {@link #isAlive} and {@link #pid}.
  */
 public final class NodeProcess implements AutoCloseable {
     /**
@@ -45,7 +45,7 @@ public final class NodeProcess implements AutoCloseable {
     private final Path log;
     private final Map<String, String> variables = new HashMap<>();
     private List<String> removedVariables = List.of();
-    private Process process;
+    private volatile Process process;
 
     /**
      * Creates a node without starting it.

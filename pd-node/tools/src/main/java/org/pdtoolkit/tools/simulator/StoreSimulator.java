@@ -108,7 +108,12 @@ public final class StoreSimulator implements AutoCloseable {
      * @param ids called on the simulator thread with the id of each new region and peer
      */
     public static StoreSimulator start(
-            List<String> urls, int stores, int regions, LongConsumer ids, PrintStream out) {
+            List<String> urls,
+            Optional<TlsFiles> tls,
+            int stores,
+            int regions,
+            LongConsumer ids,
+            PrintStream out) {
         ClusterBootstrap.Plan plan =
                 new ClusterBootstrap.Plan(
                         stores,
@@ -122,7 +127,7 @@ public final class StoreSimulator implements AutoCloseable {
                         0,
                         KeyFormat.DECIMAL);
         Options options = new Options(plan, new SimCluster.Load(96, 1), 10, null, 0);
-        StoreSimulator simulator = new StoreSimulator(urls, Optional.empty(), options, out);
+        StoreSimulator simulator = new StoreSimulator(urls, tls, options, out);
         simulator.cluster.onNewId(ids);
         simulator.start();
         return simulator;

@@ -34,7 +34,8 @@ final class BurstLoad implements AutoCloseable {
                 Optional.of(cluster.local().clientUrl(cluster.leader()))
                         .filter(other -> !other.equals(url));
         try {
-            client.run(new BurstClient.Target(URI.create(url), Optional.empty(), leader), seed, 1);
+            client.run(
+                    new BurstClient.Target(URI.create(url), cluster.clientTls(), leader), seed, 1);
         } catch (ProtocolViolation e) {
             violations.add(e.getMessage());
         }

@@ -12,11 +12,12 @@ public final class SoakBench {
 
     /**
      * Exits with code 1 after a violation. Arguments: storage backend, whether to use local TSO,
-     * regions, minutes, seconds between faults, seed, directory.
+     * regions, minutes, seconds between faults, seed, directory, launcher.
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         SoakRun.Options options =
                 new SoakRun.Options(
+                        Path.of(arguments[7]),
                         arguments[0],
                         Boolean.parseBoolean(arguments[1]),
                         Integer.parseInt(arguments[2]),

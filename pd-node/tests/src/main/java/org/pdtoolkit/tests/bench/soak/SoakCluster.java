@@ -6,25 +6,28 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import javax.net.ssl.HttpsURLConnection;
+import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.tests.process.ClusterLayout;
 import org.pdtoolkit.tests.process.DelayProxy;
 import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
@@ -32,7 +35,10 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
-/** Three members whose peer connections pass through proxies, and the calls to them. */
+/**
+ * Three members as users run them: from the launcher, under mutual TLS and roles. Their peer
+ * connections pass through proxies.
+ */
 final class SoakCluster implements AutoCloseable {
     static final int HEAP_MIB = 512;
     static final List<String> MEMBERS = List.of("pd1", "pd2", "pd3");
@@ -51,80 +57,89 @@ final class SoakCluster implements AutoCloseable {
             List.of(
                     "--snapshot-count=500",
                     "--snapshot-catchup-entries=50",
-                    "--auto-compaction-retention=2m",
-                    "--warm-up=false");
+                    "--auto-compaction-retention=2m");
+
+    /**
+     * What the measurements need of the member that is never killed: reports of leaked buffers, and
+     * a full collection that leaves no garbage. A JVM prints these variables, so the other members,
+     * which start while the logs are stalled, cannot have them.
+     */
+    private static final Map<String, String> PROBES =
+            Map.of(
+                    "JAVA_TOOL_OPTIONS",
+                    "",
+                    "JDK_JAVA_OPTIONS",
+                    "",
+                    "_JAVA_OPTIONS",
+                    "-Dio.netty.leakDetection.level=simple -XX:MarkSweepDeadRatio=0");
 
     static final Map<String, String> STORAGE_OPTIONS =
             Map.of(
                     "file", "segment-bytes=1048576,log-cache-bytes=1048576,rewrite-bytes=1048576",
                     "h2", "cache-bytes=1048576,journal-bytes=1048576,compact-bytes=1048576");
 
+    private final SoakRun.Options options;
+    private final SoakSecurity security;
     private final LocalCluster local;
     private final FailedCalls failures;
     private final List<LogPipe> logs = new ArrayList<>();
     private final Map<String, DelayProxy> proxies = new TreeMap<>();
 
-    /** The first of the ports of the proxies, which the members advertise as their peer ports. */
-    private final int firstProxyPort = Ports.free(MEMBERS.size());
+    /** The members that a proxy has identified as callers. */
+    private final Set<String> callers = ConcurrentHashMap.newKeySet();
 
     private volatile RequestHeader header = RequestHeader.getDefaultInstance();
 
     SoakCluster(SoakRun.Options options, FailedCalls failures) throws IOException {
+        this.options = options;
         this.failures = failures;
-        String storage = options.storage();
-        Path directory = options.directory();
-        StringJoiner initial = new StringJoiner(",", "--initial-cluster=", "");
-        // Occupy the ports of the proxies while the cluster chooses its own.
-        List<ServerSocket> reserved = new ArrayList<>();
-        for (String member : MEMBERS) {
-            reserved.add(new ServerSocket(proxyPort(member), 0, InetAddress.getLoopbackAddress()));
-            initial.add(member + "=" + peerUrl(member));
-        }
-        List<String> flags = new ArrayList<>(FLAGS);
-        flags.add(initial.toString());
-        flags.add("--storage-options=" + STORAGE_OPTIONS.get(storage));
-        flags.add("--enable-local-tso=" + options.localTso());
-        flags.addAll(options.flags());
+        security = new SoakSecurity(options.directory());
+        int ports = 2 * MEMBERS.size();
+        ClusterLayout layout =
+                new ClusterLayout(MEMBERS, "https", Ports.free(2 * ports), peer -> peer + ports);
+        List<NodeProcess> nodes = MEMBERS.stream().map(name -> member(name, layout)).toList();
         local =
                 new LocalCluster(
-                        Collections.nCopies(MEMBERS.size(), storage),
-                        directory,
-                        flags,
-                        name ->
-                                List.of(
-                                        "-Xmn64m",
-                                        "-Xms192m",
-                                        "-Xmx" + HEAP_MIB + "m",
-                                        // Otherwise a full collection leaves up to 5% of garbage.
-                                        "-XX:MarkSweepDeadRatio=0",
-                                        "-XX:+ExitOnOutOfMemoryError",
-                                        "-Dio.netty.leakDetection.level=simple"));
-        observed(local.endpoints());
-        for (ServerSocket socket : reserved) {
-            socket.close();
-        }
+                        nodes, observed(new PdEndpoints(layout.clientUrls(), clientTls())));
         for (String member : MEMBERS) {
-            logs.add(new LogPipe(directory.resolve(member).resolve("log")));
-            // A member's peer port follows its client port.
-            int peerPort = URI.create(local.clientUrl(member)).getPort() + 1;
-            proxies.put(member, new DelayProxy(proxyPort(member), peerPort, 0));
-            local.node(member)
-                    .withoutJvmVariables()
-                    .with(
-                            Map.of(
-                                    "PD_NODE_ADVERTISE_PEER_URLS",
-                                    peerUrl(member),
-                                    "PD_NODE_ZONE",
-                                    datacenter(member)));
+            logs.add(new LogPipe(options.directory().resolve(member).resolve("log")));
+            int port = URI.create(layout.advertisedPeerUrl(member)).getPort();
+            proxies.put(member, new DelayProxy(port, port - ports, 0, this::callerOf));
         }
     }
 
-    private int proxyPort(String member) {
-        return firstProxyPort + MEMBERS.indexOf(member);
+    private NodeProcess member(String name, ClusterLayout layout) {
+        Path home = options.directory().resolve(name);
+        String storage = options.storageOf(name);
+        List<String> command = new ArrayList<>(List.of(options.launcher().toString()));
+        command.addAll(layout.flags(name, home.resolve("data")));
+        command.addAll(LocalCluster.flags(security.files(name)));
+        command.addAll(FLAGS);
+        command.addAll(
+                List.of(
+                        "--config=" + security.config(),
+                        "--advertise-peer-urls=" + layout.advertisedPeerUrl(name),
+                        "--storage=" + storage,
+                        "--storage-options=" + STORAGE_OPTIONS.get(storage),
+                        "--enable-local-tso=" + options.localTso(),
+                        "--zone=" + datacenter(name)));
+        command.addAll(options.flags());
+        NodeProcess node =
+                new NodeProcess(name, home.resolve("log"), command)
+                        .with(Map.of("PD_NODE_HEAP", HEAP_MIB + "MiB"));
+        return name.equals(Faults.SURVIVOR) ? node.with(PROBES) : node.withoutJvmVariables();
     }
 
-    private String peerUrl(String member) {
-        return "http://127.0.0.1:" + proxyPort(member);
+    private String callerOf(Socket accepted) {
+        String name =
+                SocketOwner.callerOf(accepted, local.nodes()).map(NodeProcess::name).orElse("");
+        callers.add(name);
+        return name;
+    }
+
+    /** Returns the TLS files of the gRPC clients. */
+    Optional<TlsFiles> clientTls() {
+        return Optional.of(security.files(SoakSecurity.STORE));
     }
 
     static String datacenter(String member) {
@@ -132,6 +147,7 @@ final class SoakCluster implements AutoCloseable {
     }
 
     void start() {
+        security.issueCertificates(options.launcher());
         local.start();
         await(
                 "cluster id",
@@ -142,6 +158,17 @@ final class SoakCluster implements AutoCloseable {
                                     .build();
                     return header.getClusterId() != 0;
                 });
+        // Otherwise breakOutgoing would silently break nothing.
+        await("a peer connection from each member", () -> callers.containsAll(MEMBERS));
+        MEMBERS.forEach(member -> retry("check of the roles", () -> requireRoles(member)));
+    }
+
+    private void requireRoles(String member) throws IOException {
+        int status = open(member, "/pd/api/v1/audit", SoakSecurity.STORE).getResponseCode();
+        if (status != HttpURLConnection.HTTP_FORBIDDEN) {
+            throw new IOException(
+                    member + " responds to a store's read of the audit log with " + status);
+        }
     }
 
     LocalCluster local() {
@@ -185,9 +212,16 @@ final class SoakCluster implements AutoCloseable {
     }
 
     HttpURLConnection open(String member, String path) throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection)
+        // An operator may not read etcd's keys.
+        return open(
+                member, path, path.startsWith("/v3/") ? SoakSecurity.STORE : SoakSecurity.OPERATOR);
+    }
+
+    private HttpURLConnection open(String member, String path, String client) throws IOException {
+        HttpsURLConnection connection =
+                (HttpsURLConnection)
                         URI.create(local.clientUrl(member) + path).toURL().openConnection();
+        connection.setSSLSocketFactory(security.sockets(client));
         connection.setConnectTimeout(CALL_SECONDS * 1_000);
         connection.setReadTimeout(CALL_SECONDS * 1_000);
         return connection;
@@ -270,17 +304,15 @@ final class SoakCluster implements AutoCloseable {
 
     /** Breaks the connections that other members have dialed to this one. */
     void breakIncoming(String member) {
-        proxies.get(member).breakConnections(greeting -> true);
+        proxies.get(member).breakConnections(caller -> true);
     }
 
     /** Breaks the connections that this member has dialed to the others. */
     void breakOutgoing(String member) {
-        // The first frame of a connection contains the caller's peer URL.
-        String url = peerUrl(member);
         proxies.forEach(
                 (name, proxy) -> {
                     if (!name.equals(member)) {
-                        proxy.breakConnections(greeting -> greeting.contains(url));
+                        proxy.breakConnections(member::equals);
                     }
                 });
     }
@@ -298,7 +330,7 @@ final class SoakCluster implements AutoCloseable {
     }
 
     void mendLinks() {
-        proxies.values().forEach(proxy -> proxy.breakConnections(greeting -> false));
+        proxies.values().forEach(proxy -> proxy.breakConnections(caller -> false));
     }
 
     @Override

@@ -36,6 +36,7 @@ final class SoakRun implements AutoCloseable {
 
     /** The options of {@code scripts/bench/soak}, and further flags for the members. */
     record Options(
+            Path launcher,
             String storage,
             boolean localTso,
             int regions,
@@ -43,7 +44,15 @@ final class SoakRun implements AutoCloseable {
             Duration round,
             long seed,
             Path directory,
-            List<String> flags) {}
+            List<String> flags) {
+        /** Returns a member's backend. In a mixed cluster, the seed decides which one begins. */
+        String storageOf(String member) {
+            if (!storage.equals("mixed")) {
+                return storage;
+            }
+            return (seed + SoakCluster.MEMBERS.indexOf(member)) % 2 == 1 ? "file" : "h2";
+        }
+    }
 
     private final Options options;
     private final Violations violations = new Violations(this::log);
@@ -119,7 +128,12 @@ final class SoakRun implements AutoCloseable {
                 new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         stores =
                 StoreSimulator.start(
-                        cluster.local().clientUrls(), STORES, options.regions(), ids::add, silent);
+                        cluster.local().clientUrls(),
+                        cluster.clientTls(),
+                        STORES,
+                        options.regions(),
+                        ids::add,
+                        silent);
         cluster.await("heartbeat of every region", stores::hasJoined);
         // With the default of an hour, no region would merge: each new leader waits that long too.
         cluster.retry(

@@ -37,7 +37,9 @@ final class WriteCheck implements AutoCloseable {
     WriteCheck(SoakCluster cluster, Violations violations) {
         this.cluster = cluster;
         this.violations = violations;
-        endpoints = cluster.observed(new PdEndpoints(cluster.local().clientUrls())).paced(PAUSE);
+        endpoints =
+                cluster.observed(new PdEndpoints(cluster.local().clientUrls(), cluster.clientTls()))
+                        .paced(PAUSE);
     }
 
     void startRound() {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.bench.LiveHeap;
 import org.pdtoolkit.tests.check.TsoHistory;
+import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.pdpb.Region;
 
 /** Plants a violation for each check that needs no cluster. */
@@ -32,6 +36,29 @@ class SoakChecksTest {
         assertTrue(register.accepts(value -> value == 3));
         assertTrue(register.accepts(value -> value == late));
         assertFalse(register.accepts(value -> value == 3), "a write takes effect only once");
+    }
+
+    @Test
+    void theCallerOfAConnectionIsFoundWithoutReadingIt(@TempDir Path directory) throws IOException {
+        try (ServerSocket listener = new ServerSocket()) {
+            listener.bind(Ports.address());
+            List<String> dial =
+                    List.of("bash", "-c", "read </dev/tcp/127.0.0.1/" + listener.getLocalPort());
+            try (NodeProcess one = new NodeProcess("one", directory.resolve("one"), dial);
+                    NodeProcess two = new NodeProcess("two", directory.resolve("two"), dial)) {
+                one.start();
+                try (Socket first = listener.accept()) {
+                    two.start();
+                    try (Socket second = listener.accept()) {
+                        assertEquals(
+                                Optional.of(one), SocketOwner.callerOf(first, List.of(two, one)));
+                        assertEquals(
+                                Optional.of(two), SocketOwner.callerOf(second, List.of(one, two)));
+                        assertEquals(Optional.empty(), SocketOwner.callerOf(second, List.of(one)));
+                    }
+                }
+            }
+        }
     }
 
     @Test
@@ -169,7 +196,15 @@ class SoakChecksTest {
         failures.recovered();
         SoakRun.Options options =
                 new SoakRun.Options(
-                        "file", false, 2, Duration.ZERO, Duration.ZERO, 1, directory, List.of());
+                        Path.of("never-started"),
+                        "file",
+                        false,
+                        2,
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        1,
+                        directory,
+                        List.of());
         List<Region> split = List.of(region(2, "", "m"), region(1, "m", ""));
         Iterator<List<Region>> scans = List.of(List.of(region(1, "", "")), split).iterator();
         try (SoakCluster cluster = new SoakCluster(options, failures)) {

@@ -6,19 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Elections;
 
 /** Runs two minutes of {@code scripts/bench/soak}, with elections that a busy machine allows. */
+@Tag("release")
 class SoakTest {
     @Test
     void twoMinutesOfLoadAndFaultsViolateNothing(
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
         SoakRun.Options options =
                 new SoakRun.Options(
-                        "file",
+                        Path.of("../../scripts/pd-node"),
+                        "mixed",
                         false,
                         2_000,
                         Duration.ofMinutes(2),
