@@ -38,6 +38,7 @@
 
     <commons-configuration.version>2.15.1</commons-configuration.version>
     <commons-lang3.version>3.22.0</commons-lang3.version>
+    <commons-statistics.version>1.1</commons-statistics.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <archunit.version>1.4.2</archunit.version>
     <bcrypt.version>0.10.2</bcrypt.version>
@@ -66,10 +67,11 @@
     <re2j.version>1.8</re2j.version>
     <tikv-client.version>3.3.5</tikv-client.version>
 
-    <!-- scripts/test sets this to an unused tag for all long tests, and to "timing" for a slice of them. -->
-    <test.excluded.groups>long</test.excluded.groups>
+    <!-- The tags that the parts of scripts/test run and leave out. These defaults select the tests of CI. -->
+    <test.groups>any() | none()</test.groups>
+    <test.excluded.groups>release,long</test.excluded.groups>
     <!-- The tags that "mvn test" leaves out. -->
-    <test.unit.excluded.groups>slow,long</test.unit.excluded.groups>
+    <test.unit.excluded.groups>slow,release,long</test.unit.excluded.groups>
     <!-- Deterministic tests that only compute: they open no port and do not depend on timing. -->
     <test.simulations>org/pdtoolkit/storage/**/*Test.java, org/pdtoolkit/raft/**/*Test.java,
       org/pdtoolkit/schedule/**/*Test.java, org/pdtoolkit/placement/**/*Test.java,
@@ -152,6 +154,11 @@
         <groupId>org.apache.httpcomponents.core5</groupId>
         <artifactId>httpcore5-h2</artifactId>
         <version>${httpcore5.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-statistics-inference</artifactId>
+        <version>${commons-statistics.version}</version>
       </dependency>
       <dependency>
         <groupId>org.pcollections</groupId>
@@ -273,6 +280,7 @@
 
   <build>
     <outputDirectory>${project.build.directory}/${classes.directory}</outputDirectory>
+    <testOutputDirectory>${project.build.directory}/test-${classes.directory}</testOutputDirectory>
     <extensions>
       <!-- Detects the platform for which protoc is downloaded. -->
       <extension>
@@ -338,7 +346,7 @@
             <execution>
               <id>simulation</id>
               <configuration>
-                <groups>slow,long</groups>
+                <groups>(slow | release | long) &amp; (${test.groups})</groups>
                 <excludedGroups>${test.excluded.groups}</excludedGroups>
                 <includes>
                   <include>${test.simulations}</include>
@@ -348,7 +356,7 @@
             <execution>
               <id>integration</id>
               <configuration>
-                <groups>slow,long</groups>
+                <groups>(slow | release | long) &amp; (${test.groups})</groups>
                 <excludedGroups>${test.excluded.groups}</excludedGroups>
                 <excludes>
                   <exclude>${test.simulations}</exclude>
@@ -664,7 +672,7 @@
       </build>
     </profile>
     <profile>
-      <!-- A class that is named with -Dtest also runs its slow tests, with any number of seeds. -->
+      <!-- A class that is named with -Dtest also runs its slow and release tests, with any number of seeds. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -672,9 +680,22 @@
         </property>
       </activation>
       <properties>
+        <test.excluded.groups>long</test.excluded.groups>
         <test.unit.excluded.groups>${test.excluded.groups}</test.unit.excluded.groups>
         <test.timeout>7d</test.timeout>
         <test.jvm.computing>${test.jvm.optimizing}</test.jvm.computing>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Likewise for a class that starts the packaged programs. -->
+      <id>named-process-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded.groups>long</test.excluded.groups>
       </properties>
     </profile>
     <profile>

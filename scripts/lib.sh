@@ -105,6 +105,9 @@ list_inputs() (
     } | LC_ALL=C sort -u
 )
 
+# Succeeds if the target directory of some module has an entry: has_output PATTERN.
+has_output() { [[ -n $(cd "$root" && find . \( -name src -o -path ./target \) -prune -o -path "*/target/$1" -print -quit) ]]; }
+
 # Prints the checkout's commit, with "-dirty" if a tracked file has changed, or None without Git.
 source_commit() {
     { [[ -e $root/.git ]] && git -C "$root" describe --always --dirty --abbrev=40 --exclude '*' 2>/dev/null; } ||

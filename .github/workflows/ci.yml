@@ -1,4 +1,5 @@
-# Runs each part of .ci/run on a machine of its own. The part "recorded" needs the folder "shared", which is not published.
+# Runs README's two commands as an ordinary user, and .ci/run. The part "recorded" needs the folder "shared", which is not
+# published, so its tests are skipped here.
 name: CI
 
 on:
@@ -11,26 +12,29 @@ permissions:
 
 jobs:
   test:
+    name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        parts: [unit smoke, simulation, integration, process tikv-client, guides]
+        include:
+          - name: readme
+            command: scripts/playground --stores 4 --workload tidb --detach && scripts/test && scripts/pdctl tso now
+          # Installing packages and creating namespaces need root. One job runs all parts, because they share the budget of starts.
+          - name: ci
+            command: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" bash .ci/run
     steps:
       - uses: actions/checkout@v4
         with:
-          # RollingUpgradeTest builds the previous release from the history.
-          fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
           java-version: 17
-      # Installing packages and creating namespaces need root.
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" bash .ci/run ${{ matrix.parts }}
+      - run: ${{ matrix.command }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs of ${{ matrix.parts }}
+          name: logs of ${{ matrix.name }}
           path: target/test-logs

@@ -19,7 +19,7 @@
     <!-- One fork can compute while the other waits for its nodes. With more forks on two cores, nodes
          get too little CPU to keep their leases. -->
     <test.process.forks>2</test.process.forks>
-    <!-- A part without tests is an error, except in a slice of the long tests. -->
+    <!-- A part without tests is an error, except where scripts/test selects a few tags. -->
     <test.required>true</test.required>
     <test.without.jars>**/structure/*Test.java, **/docs/*Test.java, **/report/*Test.java,
       **/ResourceReportTest.java, **/SoakChecksTest.java, **/DeviationsTest.java</test.without.jars>
@@ -50,6 +50,10 @@
       <artifactId>storage-tck</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-statistics-inference</artifactId>
     </dependency>
     <!-- Makes Maven package pdctl before these tests run it. It adds nothing to their class path. -->
     <dependency>
@@ -137,6 +141,7 @@
           <forkCount>${test.process.forks}</forkCount>
           <!-- The default order depends on the file system, and can leave a long class running alone at the end. -->
           <runOrder>alphabetical</runOrder>
+          <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded.groups}</excludedGroups>
           <reportsDirectory>${project.build.directory}/surefire-reports/${test.part}</reportsDirectory>
           <summaryFile>${project.build.directory}/surefire-reports/${test.part}/failsafe-summary.xml</summaryFile>

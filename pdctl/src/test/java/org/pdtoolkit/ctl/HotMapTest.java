@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -291,6 +292,7 @@ class HotMapTest {
     }
 
     @Test
+    @Tag("slow")
     void aRedactedBundleIsZoomedByRankAndRejectsRealKeys(@TempDir Path directory) {
         oneMember("t45", "t46", "t46_i2", "t47");
         pd2.on(

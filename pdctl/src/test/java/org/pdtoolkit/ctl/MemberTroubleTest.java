@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.pdtoolkit.ctl.render.Console;
 
 /** Tests commands while a member is cut off, down or being replaced. */
 @Timeout(600)
+@Tag("slow")
 class MemberTroubleTest {
     private static final String API = "GET /pd/api/v1/";
 

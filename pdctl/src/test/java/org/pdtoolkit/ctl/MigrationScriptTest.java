@@ -61,7 +61,7 @@ class MigrationScriptTest {
 
     /** Both directions run the same steps, so one takes the odd steps and the other the even. */
     @ParameterizedTest
-    @CsvSource({"systemd, move, 1", "systemd, back, 2", "tiup, move, 2", "tiup, back, 1"})
+    @CsvSource({"systemd, move, 1", "systemd, back, 2"})
     void anInterruptionAtAnyStepIsResumedOrRolledBack(String deployment, String command, int first)
             throws Exception {
         createWorld(deployment);
@@ -88,7 +88,7 @@ class MigrationScriptTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"systemd, move, 1", "systemd, back, 2", "tiup, move, 2", "tiup, back, 1"})
+    @CsvSource({"systemd, move, 1", "systemd, back, 2"})
     void theOtherHostsServeIfOneIsLostAtAnyStep(String deployment, String command, int first)
             throws Exception {
         createWorld(deployment);
@@ -123,7 +123,14 @@ class MigrationScriptTest {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"systemd, move, 2", "systemd, back, 1", "tiup, move, 1", "tiup, back, 2"})
+    @CsvSource({
+        "systemd, move, 2",
+        "systemd, back, 1",
+        "tiup, move, 1",
+        "tiup, move, 2",
+        "tiup, back, 1",
+        "tiup, back, 2"
+    })
     void eachDirectionSurvivesAnInterruptionAtItsOtherSteps(
             String deployment, String command, int first) throws Exception {
         anInterruptionAtAnyStepIsResumedOrRolledBack(deployment, command, first);
@@ -131,7 +138,14 @@ class MigrationScriptTest {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"systemd, move, 2", "systemd, back, 1", "tiup, move, 1", "tiup, back, 2"})
+    @CsvSource({
+        "systemd, move, 2",
+        "systemd, back, 1",
+        "tiup, move, 1",
+        "tiup, move, 2",
+        "tiup, back, 1",
+        "tiup, back, 2"
+    })
     void eachDirectionSurvivesALostHostAtItsOtherSteps(String deployment, String command, int first)
             throws Exception {
         theOtherHostsServeIfOneIsLostAtAnyStep(deployment, command, first);

@@ -132,6 +132,7 @@ class PdReleasesTest {
     @Tag("long")
     @ParameterizedTest
     @MethodSource("binaries")
+    @Tag("real")
     void aRealServer(String binary, @TempDir Path directory) throws IOException {
         assumeFalse(binary.isEmpty(), "set PD_SERVERS to paths of pd-server, separated by colons");
         try (ReleasedPd pd = new ReleasedPd(binary, directory)) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,6 +118,7 @@ class RegionMapTest {
 
     @ParameterizedTest
     @CsvSource({"store,1", "size,30", "heat,80", "store,200"})
+    @Tag("slow")
     void aHundredThousandRegionsFitIntoAnyScreen(String by, int columns) {
         StringBuilder body = new StringBuilder("{\"count\":").append(MANY).append(",\"regions\":[");
         for (int i = 0; i < MANY; i++) {

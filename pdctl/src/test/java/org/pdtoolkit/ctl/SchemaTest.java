@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.pdtoolkit.ctl.model.StoreStatus;
  * Checks that the output matches the published schema, and that no published field is removed. Run
  * with {@code -Dschema.rewrite=true} to add new fields to {@code promises.txt}.
  */
+@Tag("slow")
 class SchemaTest {
     private static final String API = "GET /pd/api/v1/";
     private static final String LOCAL = "\"tso_allocator_leaders\":{\"dc1\":{\"name\":\"pd1\"}},";

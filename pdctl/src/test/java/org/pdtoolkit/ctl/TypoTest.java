@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.ctl.command.CommandTree;
 import org.pdtoolkit.ctl.command.HelpPage;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Checks that a command with one typo gets the intended command as a suggestion. */
+@Tag("release")
 class TypoTest {
     private static final double RIGHT_LEAST = 0.9;
 

@@ -9,6 +9,7 @@ import static org.pdtoolkit.member.TestCluster.put;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
@@ -22,6 +23,7 @@ import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Space;
 import org.pdtoolkit.storage.Storage;
 
+@Tag("slow")
 class CorruptionCheckTest {
     @TempDir Path directory;
 

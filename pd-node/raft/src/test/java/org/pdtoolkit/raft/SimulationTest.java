@@ -33,6 +33,7 @@ class SimulationTest {
                     3,      false, true,       100
                     3,      true,  true,       60
                     """)
+    @Tag("slow")
     void staysSafeUnderFaultsAndHealsAfterwards(
             int voters, boolean async, boolean membership, int seeds) {
         runAll(
@@ -64,6 +65,7 @@ class SimulationTest {
 
     @Test
     @Tag("long")
+    @Tag("search")
     void staysSafeForManySeeds() {
         Seeds seeds = Seeds.ofLongRun(1, 5_000);
         runAll(3, false, true, seeds);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,7 @@ import org.pdtoolkit.mutation.PatchedClasses;
  * Tests that no member stays locked out of the group. Also shows that this depends on responding to
  * two kinds of lower-term message: those from a leader, and pre-votes.
  */
+@Tag("slow")
 class StuckNodeTest {
     private static void assertWithinTimeouts(int timeouts, int ticks) {
         assertTrue(

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
  * Starts complete nodes and tests which regions they know after a restart and after a leader
  * change.
  */
+@Tag("slow")
 class ClusterWiringTest {
 
     private static final Region FIRST = region(2, "", "m", 3);

@@ -139,6 +139,7 @@ class GeneratedConfigTest {
     @TempDir Path directory;
 
     @Test
+    @Tag("slow")
     void badValues() {
         ParserFuzz.run(500, ALLOCATED_BYTES_MAX, this::load);
     }
@@ -155,6 +156,7 @@ class GeneratedConfigTest {
 
     @Test
     @Tag("long")
+    @Tag("search")
     void manyBadValues() {
         ParserFuzz.run(Seeds.ofLongRun(1, 100_000), ALLOCATED_BYTES_MAX, this::load);
     }

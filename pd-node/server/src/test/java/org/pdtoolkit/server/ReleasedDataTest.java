@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.pdtoolkit.storage.support.StorageFormat;
 import org.pdtoolkit.tools.storage.Tool;
 
 /** Tests compatibility with the data directories, snapshots and exports of earlier releases. */
+@Tag("slow")
 class ReleasedDataTest {
     /** The samples that each release wrote, described in the README.md of that directory. */
     private static final Path RELEASES = Path.of("src/test/testdata/released");

@@ -9,6 +9,7 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +26,14 @@ import org.junit.jupiter.api.Test;
 class SignaturesTest {
     private static final Path LIST =
             Path.of("src/test/resources/org/pdtoolkit/storage/signatures.txt");
-    private static final Path CLASSES = Path.of("target/classes");
+    private static final Path CLASSES =
+            Path.of(
+                    URI.create(
+                            Storage.class
+                                    .getProtectionDomain()
+                                    .getCodeSource()
+                                    .getLocation()
+                                    .toString()));
 
     @Test
     void signatureFileIsUpToDate() throws Exception {

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +22,7 @@ import org.pdtoolkit.storage.tck.StorageKit;
  * Checks that the compatibility kit detects injected bugs. Each variant of the backend breaks one
  * guarantee.
  */
+@Tag("slow")
 class PlantedFaultsTest {
     /** A forwarding file system whose subclasses inject bugs by overriding methods. */
     private static class FaultyFileSystem implements FileSystemOps {

@@ -37,6 +37,7 @@ import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
  * the wrap. The long test makes the 67 million commits again, and saves the resource if it runs
  * with {@code -Dtestdata.rewrite=true}. In a slice it starts from the resource instead.
  */
+@Tag("slow")
 class ChunkIdWrapTest {
     private static final String RESOURCE = "aged-log.mv.gz";
     private static final int COMMITS_LEFT = 20;
@@ -80,6 +81,7 @@ class ChunkIdWrapTest {
     @Tag("long")
     @Test
     @Timeout(value = 3, unit = TimeUnit.HOURS)
+    @Tag("search")
     void aNewLogSurvivesAllCommitsUpToTheWrap(@TempDir Path directory) throws IOException {
         Long slice = Long.getLong("test.slice");
         if (slice != null) {

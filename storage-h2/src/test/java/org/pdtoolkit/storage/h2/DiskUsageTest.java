@@ -201,6 +201,7 @@ class DiskUsageTest {
 
     @Tag("long")
     @Test
+    @Tag("search")
     void powerLossesLoseNeitherDataNorSpaceWithManySeeds() {
         Seeds seeds = Seeds.ofLongRun(2, 50);
         for (long seed = seeds.first(); seed < seeds.end(); seed++) {

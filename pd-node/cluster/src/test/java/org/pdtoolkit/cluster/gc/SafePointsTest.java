@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -239,6 +240,7 @@ class SafePointsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {SHARED, 5})
+    @Tag("slow")
     void anyNumberOfExpiredBarriersIsRemovedByOneAdvance(long keyspace) {
         SafePoints earlier = new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> 0);
         for (int i = 0; i < 5_000; i++) {

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -150,6 +151,7 @@ class ResourceGroupsTest {
     }
 
     @Test
+    @Tag("slow")
     void extremeNumbersInAnyOrderLeaveEveryValueFinite() {
         double[] amounts = {0, 10, 1e6, -5, 1e-320, 1e19, Double.MAX_VALUE, Double.NaN};
         long[] counts = {0, 0, 1, 1_000, -1, -2, -3, Long.MAX_VALUE, Long.MIN_VALUE};

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,7 @@ class StoreLimitWritesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"tikv", "tiflash"})
+    @Tag("slow")
     void registrationWritesGrowLinearly(String engine) {
         LongStream.rangeClosed(1, 100).forEach(id -> put(id, engine));
         long few = cluster.writtenBytes;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -251,6 +252,7 @@ class WatchGrpcServiceTest {
 
     /** Writes far more than the transport and the stream's queue can hold. */
     @Test
+    @Tag("slow")
     void aClientThatReadsLateMissesNothing() throws Exception {
         client.create(key("slow"));
         client.create(key("slow").setPrevKv(true));

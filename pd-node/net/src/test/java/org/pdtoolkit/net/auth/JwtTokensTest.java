@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.pdtoolkit.kv.Caller;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 
+@Tag("slow")
 class JwtTokensTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final AuthControl.Changed LOGIN = new AuthControl.Changed(1, 1L << 40, "");

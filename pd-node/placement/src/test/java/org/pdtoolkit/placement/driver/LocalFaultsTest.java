@@ -61,6 +61,7 @@ class LocalFaultsTest {
 
     @Test
     @Tag("long")
+    @Tag("search")
     void invariantsHoldInALongRun() {
         Seeds seeds = Seeds.ofLongRun(1_000_000, 1_000);
         for (long seed = seeds.first(); seed < seeds.end(); seed++) {

@@ -60,6 +60,7 @@ class RandomFaultsTest {
 
     @Test
     @Tag("long")
+    @Tag("search")
     void invariantsHoldInALongRun() {
         Seeds seeds = Seeds.ofLongRun(1_000_000, 5_000);
         for (long seed = seeds.first(); seed < seeds.end(); seed++) {

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -145,6 +146,7 @@ class RecordChangesTest {
      */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void memoryNeverShowsPartOfAChangeOnAFaultyStore(long seed) {
         cluster = new SimCluster(seed, 3);
         bootstrap();

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Fixture;
@@ -25,6 +26,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 /** Compares the incremental indexes with models that scan all rules for every query. */
+@Tag("slow")
 class RuleModelTest {
     private static final List<String> KEYS =
             List.of("", "a", "b", "c", "d", "e", "f", "g", "h", "i", "j");

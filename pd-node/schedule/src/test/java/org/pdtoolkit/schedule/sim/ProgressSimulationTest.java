@@ -79,6 +79,7 @@ class ProgressSimulationTest {
 
     @Test
     @Tag("long")
+    @Tag("search")
     void thousandsOfSeedsFinish() {
         finish(Seeds.ofLongRun(1, 2_000), false);
         finish(Seeds.ofLongRun(1, 400), true);

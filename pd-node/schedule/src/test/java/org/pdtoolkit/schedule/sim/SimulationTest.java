@@ -42,11 +42,6 @@ class SimulationTest {
     }
 
     @Test
-    void theFirstSeedsAreFine() {
-        assertNull(firstViolation(3));
-    }
-
-    @Test
     @Tag("slow")
     void regionsAreRepairedAndNothingIsLost() {
         assertNull(firstViolation(SEEDS));
@@ -54,6 +49,7 @@ class SimulationTest {
 
     @Test
     @Tag("long")
+    @Tag("search")
     void thousandsOfSeedsAreFine() {
         assertNull(firstViolationIn(Seeds.ofLongRun(0, MANY_SEEDS)));
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -214,6 +215,7 @@ class HttpApiTest {
     }
 
     @Test
+    @Tag("slow")
     void forwardingDoesNotLoopBetweenTwoMembers() throws IOException {
         cluster.placement("pd1").serving = false;
         cluster.placement("pd1").leader = Optional.of(cluster.placement("pd1").members.get(0));
@@ -254,6 +256,7 @@ class HttpApiTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutALeaderV1WaitsThreeSecondsAndV2DoesNot() throws IOException {
         cluster.lead("nobody");
         // A request that has waited in vain gets the other error, as v1 does below.
@@ -286,6 +289,7 @@ class HttpApiTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderThatCannotBeReachedIsToldSo() throws IOException {
         cluster.placement("pd2").leader =
                 Optional.of(

@@ -49,6 +49,7 @@ class MaintenanceSimulationTest {
 
     @Test
     @Tag("long")
+    @Tag("search")
     void noRegionLosesItsQuorumForLong() {
         Seeds seeds = Seeds.ofLongRun(1_000_000, LONG_SEEDS);
         runner.runAll(seeds);

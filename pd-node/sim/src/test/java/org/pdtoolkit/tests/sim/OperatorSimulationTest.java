@@ -69,12 +69,6 @@ class OperatorSimulationTest {
 
     /** Runs the first seeds, or only the one that {@code -Dsim.seed} names. */
     @Test
-    void invariantsHoldForAFewSeeds() {
-        Long one = Long.getLong("sim.seed");
-        runner.runAll(one == null ? 1 : one, one == null ? FEW_SEEDS : 1);
-    }
-
-    @Test
     @Tag("slow")
     void invariantsHoldWhileTheOperatorWorks() {
         Long one = Long.getLong("sim.seed");
@@ -97,6 +91,7 @@ class OperatorSimulationTest {
     @Test
     @Tag("slow")
     @Tag("long")
+    @Tag("search")
     void invariantsHoldForLong() {
         Seeds seeds = Seeds.ofLongRun(1, LONG_SEEDS);
         runner.runAll(seeds);

@@ -63,11 +63,6 @@ class ServerSimulationTest {
     }
 
     @Test
-    void invariantsHoldForAFewSeeds() {
-        runSeeds(FEW_SEEDS);
-    }
-
-    @Test
     @Tag("slow")
     void invariantsHoldUnderFaults() {
         runSeeds(SEEDS);
@@ -95,6 +90,7 @@ class ServerSimulationTest {
     @Test
     @Tag("slow")
     @Tag("long")
+    @Tag("search")
     void invariantsHoldForLong() {
         Seeds seeds = Seeds.ofLongRun(LONG_FIRST, LONG_SEEDS);
         runner.runAll(seeds);

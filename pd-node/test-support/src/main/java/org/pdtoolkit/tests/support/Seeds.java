@@ -3,25 +3,31 @@ package org.pdtoolkit.tests.support;
 import java.util.Optional;
 
 /**
- * The seeds of a test tagged "long", from {@code first} up to but excluding {@link #end}.
+ * The seeds of a test tagged "long" and "search", from {@code first} up to but excluding {@link
+ * #end}.
  *
- * @param fresh whether these are the few seeds of a commit's {@link LongSlice}
+ * @param fresh whether these are the few seeds of a round of the search, or of a {@link LongSlice}
  */
 public record Seeds(long first, int count, boolean fresh) {
     /** Above the seeds of every full run. */
     private static final long FIRST_FRESH = 10_000_000;
 
-    /** A slice runs this fraction of the seeds of a full run. */
+    /** A round runs this fraction of the seeds of a full run. */
     private static final int FRACTION = 50;
 
-    /** Returns the given seeds in a full run, and fewer in a slice, which no other commit gets. */
+    /** Returns the given seeds in a full run, and fewer in a round, which no other round gets. */
     public static Seeds ofLongRun(long first, int count) {
-        return of(first, count, LongSlice.commit());
+        return of(first, count, round());
     }
 
-    static Seeds of(long first, int count, Optional<Long> commit) {
+    /** Returns the number of the running round or slice, or nothing in any other run. */
+    static Optional<Long> round() {
+        return Optional.ofNullable(Long.getLong("test.slice"));
+    }
+
+    static Seeds of(long first, int count, Optional<Long> round) {
         int few = Math.max(1, count / FRACTION);
-        return commit.map(number -> new Seeds(FIRST_FRESH + number * few, few, true))
+        return round.map(number -> new Seeds(FIRST_FRESH + number * few, few, true))
                 .orElse(new Seeds(first, count, false));
     }
 

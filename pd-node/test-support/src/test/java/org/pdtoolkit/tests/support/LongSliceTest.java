@@ -48,11 +48,11 @@ class LongSliceTest {
         void cases() {}
     }
 
-    private static List<String> selected(Class<?> tests, Optional<Long> commit, boolean only) {
+    private static List<String> selected(Class<?> tests, Optional<Long> slice) {
         LauncherConfig config =
                 LauncherConfig.builder()
                         .enablePostDiscoveryFilterAutoRegistration(false)
-                        .addPostDiscoveryFilters(new LongSlice(commit, only))
+                        .addPostDiscoveryFilters(new LongSlice(slice))
                         .build();
         TestPlan plan =
                 LauncherFactory.create(config)
@@ -69,34 +69,31 @@ class LongSliceTest {
                 .toList();
     }
 
-    private static List<List<String>> tenCommits(Class<?> tests, long first, boolean only) {
+    private static List<List<String>> tenSlices(Class<?> tests, long first) {
         return LongStream.range(first, first + LongSlice.SLICES)
-                .mapToObj(commit -> selected(tests, Optional.of(commit), only))
+                .mapToObj(slice -> selected(tests, Optional.of(slice)))
                 .filter(names -> !names.isEmpty())
                 .toList();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1_237})
-    void anyTenCommitsRunEachLongTestOnce(long first) {
+    void anyTenSlicesRunEachLongTestOnce(long first) {
         assertEquals(
                 List.of("first", "second"),
-                tenCommits(Inherits.class, first, true).stream()
-                        .flatMap(List::stream)
-                        .sorted()
-                        .toList());
+                tenSlices(Inherits.class, first).stream().flatMap(List::stream).sorted().toList());
     }
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1_237})
-    void anyTenCommitsRunEachCaseOfASharedTestOnce(long first) {
+    void anyTenSlicesRunEachCaseOfASharedTestOnce(long first) {
         List<Integer> cases = IntStream.range(0, 11).boxed().toList();
-        assertEquals(LongSlice.SLICES, tenCommits(Shared.class, first, true).size());
+        assertEquals(LongSlice.SLICES, tenSlices(Shared.class, first).size());
         assertEquals(
                 cases,
                 LongStream.range(first, first + LongSlice.SLICES)
                         .boxed()
-                        .flatMap(commit -> LongSlice.share(cases, Optional.of(commit)).stream())
+                        .flatMap(slice -> LongSlice.share(cases, Optional.of(slice)).stream())
                         .sorted()
                         .toList());
         assertEquals(cases, LongSlice.share(cases, Optional.empty()));
@@ -104,24 +101,13 @@ class LongSliceTest {
 
     @Test
     void theTestsOfALongClassStayTogether() {
-        assertEquals(
-                List.of(List.of("first", "ordinary", "second")), tenCommits(Whole.class, 5, true));
-    }
-
-    @Test
-    void everyCommitRunsTheOrdinaryTests() {
-        assertEquals(
-                LongSlice.SLICES,
-                tenCommits(Inherits.class, 0, false).stream()
-                        .filter(names -> names.contains("ordinary"))
-                        .count());
+        assertEquals(List.of(List.of("first", "ordinary", "second")), tenSlices(Whole.class, 5));
     }
 
     @Test
     void withoutASliceNothingIsLeftOut() {
         assertEquals(
-                List.of("first", "ordinary", "second"),
-                selected(Inherits.class, Optional.empty(), false));
+                List.of("first", "ordinary", "second"), selected(Inherits.class, Optional.empty()));
     }
 
     @Test
@@ -132,7 +118,7 @@ class LongSliceTest {
     }
 
     @Test
-    void noTwoCommitsShareASeed() {
+    void noTwoSlicesShareASeed() {
         Seeds full = Seeds.of(1_000_000, 2_000, Optional.empty());
         Seeds earlier = Seeds.of(1_000_000, 2_000, Optional.of(0L));
         Seeds later = Seeds.of(1_000_000, 2_000, Optional.of(1L));

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -29,6 +30,13 @@ public final class TestReport {
     private static final int SLOWEST_CLASSES = 15;
     private static final int FAILURE_LINES_MAX = 25;
     private static final int LINE_CHARS_MAX = 400;
+
+    /**
+     * Matches a skipped test that does not apply to its configuration, such as a rule of the
+     * storage kit for a capability that the backend lacks.
+     */
+    private static final Pattern NOT_APPLICABLE =
+            Pattern.compile(": not applicable: |^(spi/[a-z]+|storage-[a-z0-9]+) ");
 
     /**
      * The results of one test class in one part of the run.
@@ -64,7 +72,8 @@ public final class TestReport {
 
     /**
      * Prints the summary of the reports below the working directory, and writes the skipped tests
-     * to {@code target/skipped-tests.txt}. Exits with 1 if a test failed.
+     * to {@code target/skipped-tests.txt} and the {@link #missed} ones to {@code
+     * target/missed-tests.txt}. Exits with 1 if a test failed.
      *
      * @param leftOut what this run did not attempt, one line each
      */
@@ -72,6 +81,7 @@ public final class TestReport {
         Path root = Path.of("").toAbsolutePath();
         TestReport report = new TestReport(root, find(root));
         Files.write(root.resolve("target/skipped-tests.txt"), report.skipped());
+        Files.write(root.resolve("target/missed-tests.txt"), report.missed());
         System.out.print(report.render(List.of(leftOut)));
         System.exit(report.failures().isEmpty() ? 0 : 1);
     }
@@ -161,7 +171,7 @@ public final class TestReport {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Returns "MODULE CLASS: REASON (COUNT)" for the skipped tests. {@code .ci/run} reads this. */
+    /** Returns "MODULE CLASS: REASON (COUNT)" for the skipped tests. */
     List<String> skipped() {
         Map<String, Integer> counts = new TreeMap<>();
         for (Suite suite : suites) {
@@ -172,6 +182,11 @@ public final class TestReport {
         return counts.entrySet().stream()
                 .map(skip -> skip.getKey() + " (" + skip.getValue() + ")")
                 .toList();
+    }
+
+    /** Returns the lines of {@link #skipped} for tests that lack a prerequisite. */
+    List<String> missed() {
+        return skipped().stream().filter(NOT_APPLICABLE.asPredicate().negate()).toList();
     }
 
     List<String> failures() {

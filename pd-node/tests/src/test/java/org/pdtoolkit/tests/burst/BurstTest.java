@@ -40,8 +40,15 @@ class BurstTest {
 
     @TempDir Path directory;
 
+    /** Three seeds are the fewest that reach the leader, the follower and the proxy. */
+    @Test
+    void aFewBurstsGetTheirResponsesInValidFrames() throws Exception {
+        run(false, FIRST_SEED, 3, List.of());
+    }
+
     @ParameterizedTest(name = "TLS: {0}")
     @ValueSource(booleans = {false, true})
+    @Tag("release")
     void everyCallGetsItsResponseInValidFrames(boolean secure) throws Exception {
         run(secure, FIRST_SEED + (secure ? SEEDS : 0), SEEDS, List.of());
     }
@@ -49,6 +56,7 @@ class BurstTest {
     @Tag("long")
     @ParameterizedTest(name = "TLS: {0}")
     @ValueSource(booleans = {false, true})
+    @Tag("search")
     void moreSeeds(boolean secure) throws Exception {
         Seeds seeds = Seeds.ofLongRun(FIRST_SEED + 1_000, 20 * SEEDS);
         run(secure, seeds.first(), seeds.count(), List.of());

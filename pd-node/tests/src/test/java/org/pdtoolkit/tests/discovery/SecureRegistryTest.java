@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.pdtoolkit.wire.etcdserverpb.AuthUserAddRequest;
 import org.pdtoolkit.wire.etcdserverpb.AuthUserGrantRoleRequest;
 
 /** Tests a TLS registry that requires a client certificate, a user and a password. */
+@Tag("release")
 class SecureRegistryTest {
     private static final String TOKEN = "t";
 

@@ -4,22 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.opentest4j.TestAbortedException;
 import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
@@ -34,7 +36,8 @@ import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
  *
  * <ul>
  *   <li>{@code golden}: the sets or scenarios to run, separated by commas, with {@code *} as a
- *       wildcard; for example {@code etcd,grpc/operator-*,store-write}. The default is all.
+ *       wildcard; for example {@code etcd,grpc/operator-*,store-write}. By default, CI runs all but
+ *       {@code http}, and the release check runs that set.
  *   <li>{@code golden.jobs}: the number of scenarios that run concurrently.
  *   <li>{@code golden.shared}: the folder with the recordings; the default is {@code shared} beside
  *       the repository.
@@ -53,17 +56,31 @@ class GoldenTest {
 
     private final ExecutorService pool = Executors.newFixedThreadPool(JOBS);
 
-    /** The hosts that no scenario is using. */
-    private final Deque<MemberHost> hosts = new ConcurrentLinkedDeque<>();
-
     private final Map<RecordingSet, List<Replay.Result>> results =
             new EnumMap<>(RecordingSet.class);
 
     @TestFactory
     Stream<DynamicTest> scenarios() throws Exception {
+        // A selection may name any set.
+        return replay(set -> set != RecordingSet.HTTP || System.getProperty("golden") != null);
+    }
+
+    /** The set "ctl" sends most of the same requests through pdctl. */
+    @Tag("release")
+    @TestFactory
+    Stream<DynamicTest> scenariosWithoutPdctl() throws Exception {
+        assumeTrue(
+                System.getProperty("golden") == null,
+                "not applicable: -Dgolden selects the scenarios");
+        return replay(set -> set == RecordingSet.HTTP);
+    }
+
+    private Stream<DynamicTest> replay(Predicate<RecordingSet> sets) throws Exception {
         List<DynamicTest> tests = new ArrayList<>();
         for (RecordingSet set : RecordingSet.values()) {
-            tests.addAll(start(set));
+            if (sets.test(set)) {
+                tests.addAll(start(set));
+            }
         }
         assertFalse(tests.isEmpty(), "no scenario matches -Dgolden=" + SELECTION);
         // The stream is lazy: the skipped cases are known only after the scenarios have run.
@@ -99,7 +116,7 @@ class GoldenTest {
         List<DynamicTest> tests = new ArrayList<>();
         for (Scenario scenario : scenarios) {
             Replay replay = new Replay(scenario, tools, deviations);
-            Future<Replay.Result> result = pool.submit(() -> replay.run(hosts));
+            Future<Replay.Result> result = pool.submit(replay::run);
             tests.add(dynamicTest(scenario.toString(), () -> verify(scenario, result.get())));
         }
         return tests;
@@ -136,14 +153,15 @@ class GoldenTest {
     @AfterEach
     void summarize() throws IOException {
         pool.shutdownNow();
-        for (MemberHost host : hosts) {
-            host.close();
-        }
         List<String> lines = new ArrayList<>();
         results.forEach((set, all) -> lines.add(summary(set, all)));
 
         lines.forEach(System.out::println);
-        Files.write(Files.createDirectories(Replay.OUTPUT).resolve("summary.txt"), lines);
+        Files.write(
+                Files.createDirectories(Replay.OUTPUT).resolve("summary.txt"),
+                lines,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
     }
 
     private static String summary(RecordingSet set, List<Replay.Result> all) {

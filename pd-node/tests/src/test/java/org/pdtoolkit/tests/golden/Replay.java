@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
+import org.pdtoolkit.tests.process.ClusterLayout;
+import org.pdtoolkit.tests.process.HostedCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Elections;
@@ -61,15 +62,20 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
     record Result(
             Map<String, String> differences, Map<String, String> skipped, List<String> problems) {}
 
-    Result run(Deque<MemberHost> idleHosts) throws IOException, InterruptedException {
+    Result run() throws IOException, InterruptedException {
         Path directory =
                 Files.createTempDirectory(
                         Files.createDirectories(OUTPUT),
                         scenario.toString().replace('/', '-') + "-");
         long begin = System.nanoTime();
         int port = reservePorts(scenario.set().ports());
-        try (HostedCluster cluster = new HostedCluster(idleHosts, directory)) {
-            play(directory, port, cluster.start(scenario.hostedMembers(), port, flags()));
+        try (HostedCluster cluster =
+                new HostedCluster(
+                        new ClusterLayout(scenario.hostedMembers(), "http", port),
+                        directory,
+                        flags())) {
+            cluster.start();
+            play(directory, port, cluster.clientUrls());
         } finally {
             releasePorts(port);
         }

@@ -117,6 +117,7 @@ class ArchiveTest {
     }
 
     @Test
+    @Tag("release")
     void theDebianPackagePassesLintianAndHasNoDeadLink() throws IOException {
         Path deb = Files.copy(Packages.deb(), home.resolve("pd-toolkit.deb"));
 

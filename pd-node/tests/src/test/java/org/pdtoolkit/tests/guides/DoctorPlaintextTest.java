@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.tests.guides.Examination.Problem;
 
 /** Runs the faults without TLS, and adds those of settings, which TLS does not affect. */
+@Tag("release")
 class DoctorPlaintextTest extends DoctorFaults {
     @Override
     boolean tls() {

@@ -5,10 +5,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs the faults under mutual TLS, and adds those of certificates. CI runs the slowest faults only
- * in plaintext.
- */
+/** Runs the faults under mutual TLS, and adds those of certificates. */
+@Tag("release")
 class DoctorTlsTest extends DoctorFaults {
     @Override
     boolean tls() {

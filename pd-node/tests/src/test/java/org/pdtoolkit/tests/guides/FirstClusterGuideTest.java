@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the guides to a first cluster and to its sizing, with the example files that ship. Simulated
  * stores take the place of TiKV, unless {@code TIKV_SERVER} names a tikv-server binary.
  */
+@Tag("release")
 class FirstClusterGuideTest {
     private static final String RECORD_PID = "#!/usr/bin/env bash\necho $$ >>~/store-pids\n";
 

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Plays an incident on three members, and runs the guide to investigating it: a hot range moves, a
  * store dies, a limit is changed, the PD leader is killed, and all members restart.
  */
+@Tag("release")
 class IncidentGuideTest {
     /**
      * Prints the row and the time of each cell of the heat map above 4 MB/s, which is half the rate

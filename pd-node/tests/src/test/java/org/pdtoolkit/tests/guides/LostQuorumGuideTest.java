@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,6 +130,7 @@ class LostQuorumGuideTest {
 
     /** The newest log is on a stopped member, and the only live member lags. */
     @Test
+    @Tag("release")
     void keepsTheNewestLogUnderMutualTlsAndAuthentication() {
         assumeTrue(host.attempt("command -v curl").exitCode() == 0, "curl is not installed");
         host.configure(

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,8 @@ import org.pdtoolkit.units.PdRelease;
  * a minute, so a move passes only if it carries the routes.
  */
 @Timeout(1_800)
+@Tag("real")
+@Tag("release")
 class MigrateGuideTest {
     private static final long PAUSE_MILLIS_MAX = Long.getLong("migrate.pause-ms", 45_000);
     private static final String ALL_ROUTED = "every key has a region with a leader";

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @Timeout(7_200)
+@Tag("real")
 class RealTiupTest {
     private static final List<String> PROGRAMS =
             List.of("TIUP", "TIUP_CLUSTER", "PD_SERVER", "ETCDUTL");

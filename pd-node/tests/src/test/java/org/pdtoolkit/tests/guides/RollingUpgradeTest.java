@@ -29,6 +29,7 @@ import org.pdtoolkit.tests.support.Elections;
  * <p>The release is built from this repository's history into {@code target/releases}. The system
  * property {@code upgrade.from} names a built checkout to use instead.
  */
+@Tag("release")
 class RollingUpgradeTest {
     /** The commit of the previous release, 0.8.0. */
     private static final String RELEASE = "cad60bc6";

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.NodeProcess;
@@ -23,6 +24,7 @@ import org.pdtoolkit.tests.process.NodeProcess;
  * <p>The environment variable {@code PD_SERVER} is the path of pd-server. Without it, pdctl's code
  * for pd-server runs against pd-node with the newer routes hidden.
  */
+@Tag("release")
 class StoreMaintenanceGuideTest {
     /** Restarts the store whose number ends the host name. */
     private static final String SSH =
@@ -102,6 +104,7 @@ class StoreMaintenanceGuideTest {
     }
 
     @Test
+    @Tag("real")
     void restartsStoresOfPdServer() throws IOException {
         String program = System.getenv().getOrDefault("PD_SERVER", "");
         assumeTrue(!program.isEmpty(), "set PD_SERVER to the path of pd-server");

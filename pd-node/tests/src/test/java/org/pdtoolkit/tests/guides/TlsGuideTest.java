@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.tls.PemFile;
 
 /** Runs tls.md: three members with mutual TLS, from the first certificate to a renewal. */
+@Tag("release")
 class TlsGuideTest {
     @TempDir Path directory;
 

@@ -3,6 +3,7 @@ package org.pdtoolkit.tests.guides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the guide to two sites, except for the planned stop: that waits for the stores to
  * acknowledge each state, which {@code pd-node stores} does not do.
  */
+@Tag("release")
 class TwoSitesGuideTest {
     @Test
     void setsUpTwoSitesAndRecoversInTheSecond(@TempDir Path directory) {

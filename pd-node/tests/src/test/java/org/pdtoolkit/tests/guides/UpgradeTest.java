@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the upgrade guide under mutual TLS, with one release. {@link RollingUpgradeTest} starts from
  * an older one.
  */
+@Tag("release")
 class UpgradeTest {
     private static final String PIDS =
             "for n in 1 2 3; do cat \"$GUIDE_HOST\"/run/pd-node@pd$n.service.pid; echo; done";

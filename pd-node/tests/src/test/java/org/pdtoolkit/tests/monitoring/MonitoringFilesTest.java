@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tools.certs.CertsCommand;
 
 /** Checks the scrape example, the alert rules and the dashboard with promtool. */
+@Tag("release")
 class MonitoringFilesTest {
     @TempDir Path directory;
 
@@ -56,7 +57,6 @@ class MonitoringFilesTest {
      * Repeats the unit tests with the series of three more clusters, which must alert separately.
      */
     @Test
-    @Tag("slow")
     void everyAlertFiresOncePerClusterAlsoUnderTidbOperator() throws Exception {
         YAMLMapper yaml = new YAMLMapper();
         JsonNode suite = yaml.readTree(FOLDER.resolve("alerts-test.yml").toFile());

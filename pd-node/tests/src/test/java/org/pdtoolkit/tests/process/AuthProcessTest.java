@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
@@ -32,6 +33,7 @@ import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 
 /** Users, roles, tokens, alarms and the quota on real processes. */
+@Tag("release")
 class AuthProcessTest {
     private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
     private static final String NOBODY = "INVALID_ARGUMENT etcdserver: user name is empty";

@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tests.support.TestHttp;
 
 /** Runs a member through its launcher on a host that has limits, and changes under the member. */
+@Tag("release")
 class ChangingHostTest {
     private static final String PUT = "{\"key\":\"aw==\",\"value\":\"%s\"}";
 

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
@@ -35,6 +36,7 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
  * A three-member cluster keeps serving despite unreadable records and a crash during a large
  * change.
  */
+@Tag("release")
 class ContainmentProcessTest {
     private static final String API = "/pd/api/v1/";
     private static final TestHttp HTTP = TestHttp.plain();

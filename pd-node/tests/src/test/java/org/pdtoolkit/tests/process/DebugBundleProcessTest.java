@@ -30,6 +30,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
@@ -52,6 +53,7 @@ import org.pdtoolkit.wire.pdpb.StoreGlobalConfigRequest;
  * <p>In the templates, {@code <name>} is a secret and {@code <raw:name>} a region key; see {@link
  * #fill}.
  */
+@Tag("release")
 class DebugBundleProcessTest {
     private static final Pattern PLACEHOLDER = Pattern.compile("<(?:(\\w+):)?([\\w-]+)>");
 

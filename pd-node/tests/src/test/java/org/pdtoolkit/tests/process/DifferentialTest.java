@@ -16,6 +16,7 @@ import org.pdtoolkit.tests.support.Ports;
  * -Ddifferential.seeds=1-20} selects the seeds.
  */
 @Tag("long")
+@Tag("real")
 class DifferentialTest {
     private static final Path TESTER = Path.of("src/test/differential/run").toAbsolutePath();
 

@@ -44,7 +44,7 @@ class DryRunProcessTest {
     @BeforeEach
     void start() {
         Pdctl.assumePackaged();
-        cluster = new LocalCluster(List.of("file"), directory, Elections.SLOW);
+        cluster = new HostedCluster(1, directory, Elections.SLOW);
         cluster.start();
         cluster.awaitLeader(Await.LIMIT);
         List<String> arguments =

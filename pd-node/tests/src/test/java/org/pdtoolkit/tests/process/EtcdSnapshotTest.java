@@ -48,6 +48,7 @@ import org.pdtoolkit.wire.mvccpb.Event;
  * {@code ETCDUTL} name the programs of one etcd version; for 3.4, {@code ETCDUTL} is its etcdctl.
  */
 @Tag("long")
+@Tag("real")
 class EtcdSnapshotTest {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
     private static final long[] LEASES = {0, 0, 77, Long.MAX_VALUE - 1};

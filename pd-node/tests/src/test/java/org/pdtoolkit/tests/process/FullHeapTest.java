@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.etcdserverpb.AlarmRequest;
 import org.pdtoolkit.wire.etcdserverpb.CompactionRequest;
@@ -26,6 +27,7 @@ import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 /**
  * A node with default settings rejects writes before its heap is full, and can recover afterwards.
  */
+@Tag("release")
 class FullHeapTest {
     private static final String FULL =
             "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded";
@@ -148,13 +150,14 @@ class FullHeapTest {
     }
 
     private static void empty(EtcdSession session) {
+        DeleteRangeRequest all =
+                DeleteRangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build();
+        // On a slow machine, deleting a gigabyte of keys outlasts the server's request timeout.
         long revision =
-                session.kv()
-                        .deleteRange(
-                                DeleteRangeRequest.newBuilder()
-                                        .setKey(ALL)
-                                        .setRangeEnd(ALL)
-                                        .build())
+                Await.success(
+                                "the deletion of all keys",
+                                () -> session.kv().deleteRange(all),
+                                failure -> TransientErrors.matches(failure.toString()))
                         .getHeader()
                         .getRevision();
         session.kv()

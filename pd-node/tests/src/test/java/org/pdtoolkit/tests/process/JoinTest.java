@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
@@ -24,6 +25,7 @@ import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberRemoveRequest;
 
 /** Tests each case of PD's {@code --join} with real processes. */
+@Tag("release")
 class JoinTest {
     private static final int REMOVED = 11;
 

@@ -61,7 +61,7 @@ class KvGetProcessTest {
         Pdctl.assumePackaged();
         Path config = Files.writeString(directory.resolve("pd.toml"), "");
         List<String> flags = List.of("--config=" + config, "--bcrypt-cost=4");
-        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, flags)) {
+        try (LocalCluster cluster = new HostedCluster(1, directory, flags)) {
             cluster.start();
             cluster.awaitLeader(Await.LIMIT);
             try (EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
@@ -18,6 +19,7 @@ import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Collects a bundle of a cluster whose region list is large for pdctl's heap. */
+@Tag("release")
 class LargeBundleProcessTest {
     private static final int REGIONS = 12_000;
 

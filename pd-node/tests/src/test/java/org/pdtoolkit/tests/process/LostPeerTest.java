@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
@@ -20,6 +21,7 @@ import org.pdtoolkit.tests.support.Ports;
  * Tests members whose machine becomes unreachable without closing its connections, and then
  * returns.
  */
+@Tag("release")
 class LostPeerTest {
     private static final Duration NOTICED = Duration.ofSeconds(5);
     private static final Duration USED_AGAIN = Duration.ofSeconds(2);

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
@@ -223,6 +224,7 @@ class LostStoresTest {
      * must be able to start it again.
      */
     @Test
+    @Tag("release")
     void recoveryCanBeRepeatedAfterThePdLeaderIsKilled() throws IOException {
         start(3, 4, 10);
         String lost = ids(1, 2);

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
  * Tests that members, a proxy and pdctl reach members whose first client URL refuses plaintext.
  * Loopback is exempt from that refusal, so the members listen on another address of this machine.
  */
+@Tag("release")
 class MixedSchemesTest {
     @TempDir Path directory;
 

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tools.storage.StorageCommand;
 
 /** Runs {@code pd-node storage} as a process on the data directories of real nodes. */
+@Tag("release")
 class OfflineToolTest {
     private static final int IN_USE = 4;
 

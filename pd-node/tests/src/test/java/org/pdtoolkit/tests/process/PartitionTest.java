@@ -53,6 +53,7 @@ class PartitionTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
+    @Tag("search")
     void historiesHoldUnderManyPartitions(int members) {
         runOnClientHost(members, Seeds.ofLongRun(1, 4).count());
     }

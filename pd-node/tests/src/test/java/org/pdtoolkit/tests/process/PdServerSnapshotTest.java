@@ -28,6 +28,7 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
  * understand the translated records. {@code PD_SERVER} and {@code ETCDUTL} name the programs.
  */
 @Tag("long")
+@Tag("real")
 class PdServerSnapshotTest {
     private static final String JOBS = "v1/scheduler-config/balance-range-scheduler/list";
     private static final String MIDDLEWARE = "v1/service-middleware/config";

@@ -28,6 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.Certificates;
@@ -41,6 +42,7 @@ import org.pdtoolkit.wire.etcdserverpb.PutRequest;
  * Rotates a cluster to a new CA under continuous writes, in the documented order: trust both CAs,
  * replace the certificates, remove the old CA.
  */
+@Tag("release")
 class RenewedCertificatesTest {
     private static final long PAUSE_NANOS = 40_000_000;
 

@@ -25,7 +25,7 @@ class RepeatedAndRefusedCallsTest {
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        cluster = new LocalCluster(List.of("file"), directory, List.of());
+        cluster = new HostedCluster(1, directory, List.of());
         cluster.start();
         client = new PlainClient(cluster);
         client.bootstrap();

@@ -6,27 +6,37 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /**
- * The one cluster of real processes in the default test run: three members on both backends,
- * simulated stores, pdctl, and a kill -9 of the leader under load.
+ * The one cluster of real processes in the default test run: three members from the launcher, on
+ * both backends, simulated stores, pdctl, and a kill -9 of the leader under load.
  */
 class SmokeTest {
     private static final int REGIONS = 6;
+    private static final String LAUNCHER = "../../scripts/pd-node";
 
     @TempDir Path directory;
 
     @Test
     void aClusterWithStoresLosesNothingWhenItsLeaderIsKilled() {
         try (LocalCluster cluster =
-                        new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
+                        LocalCluster.ofProgram(
+                                List.of(LAUNCHER),
+                                3,
+                                Ports.free(6),
+                                directory,
+                                directory,
+                                port -> port);
                 NodeProcess stores = stores(cluster)) {
+            cluster.node("pd2").with(Map.of("PD_NODE_STORAGE", "h2"));
             cluster.start();
             cluster.awaitLeader(Await.LIMIT);
             stores.start();
@@ -58,8 +68,9 @@ class SmokeTest {
     }
 
     private NodeProcess stores(LocalCluster cluster) {
-        List<String> arguments =
+        List<String> command =
                 List.of(
+                        LAUNCHER,
                         "stores",
                         "--pd=" + String.join(",", cluster.clientUrls()),
                         "--stores=3",
@@ -67,7 +78,7 @@ class SmokeTest {
                         "--write-mib=0",
                         "--heartbeat=1",
                         "--region-heartbeat=1");
-        return new NodeProcess("stores", arguments, directory.resolve("stores.log"));
+        return new NodeProcess("stores", directory.resolve("stores.log"), command);
     }
 
     /** Checks that no acknowledged write is lost and no timestamp goes back. Returns the victim. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.NotifyListener;
@@ -24,6 +25,7 @@ import org.pdtoolkit.tests.support.Ports;
  * Tests a node's systemd notifications, with this class acting as systemd. Also checks the unit
  * file statically with systemd-analyze.
  */
+@Tag("release")
 class SystemdTest {
     private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
     private static final Path UNIT = ROOT.resolve("scripts/systemd/pd-node@.service");

@@ -35,7 +35,7 @@ class TablesProcessTest {
     @BeforeAll
     static void start() throws IOException {
         Pdctl.assumePackaged();
-        cluster = new LocalCluster(List.of("file"), directory, List.of());
+        cluster = new HostedCluster(1, directory, List.of());
         cluster.start();
         cluster.awaitLeader(Await.LIMIT);
         stores =

@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import org.pdtoolkit.tests.support.Ports;
  * Tests that the client port and the peer port each use TLS only if their URL is https. Configuring
  * a certificate alone does not enable TLS.
  */
+@Tag("release")
 class TlsPerUrlTest {
 
     @TempDir Path directory;

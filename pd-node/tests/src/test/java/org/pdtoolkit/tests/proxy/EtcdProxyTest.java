@@ -41,6 +41,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +63,7 @@ import org.pdtoolkit.wire.etcdserverpb.StatusResponse;
  * later replaced.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("release")
 class EtcdProxyTest {
     private static final int SECONDS = 60;
     private static final int CALL_SECONDS = 10;

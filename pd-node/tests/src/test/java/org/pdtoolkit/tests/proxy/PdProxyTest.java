@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.EtcdSession;
+import org.pdtoolkit.tests.process.HostedCluster;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Elections;
@@ -48,7 +49,7 @@ class PdProxyTest {
 
     @BeforeAll
     static void start() {
-        cluster = new LocalCluster(List.of("file", "file", "file"), directory, Elections.SLOW);
+        cluster = new HostedCluster(3, directory, Elections.SLOW);
         cluster.start();
         String endpoints = "--endpoints=" + String.join(",", cluster.clientUrls());
         proxy = ProxyProcess.plain("proxy", directory, "--proxy=on", endpoints).start();

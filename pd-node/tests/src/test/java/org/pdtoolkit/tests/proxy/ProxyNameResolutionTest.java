@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.NodeProcess;
@@ -17,6 +18,7 @@ import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Changes the address behind a member's host name while a gRPC client stays on the proxy. */
+@Tag("release")
 class ProxyNameResolutionTest {
     @TempDir private Path directory;
 

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.Certificates;
@@ -36,6 +37,7 @@ import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
 /** Tests proxies in front of a TLS-only member that requires client certificates. */
+@Tag("release")
 class SecureProxyTest {
     private static final int SECONDS = 60;
     private static final String UNTRUSTED = "PKIX path";

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ import org.pdtoolkit.wire.etcdserverpb.WatchRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 
 /** Clients that leak or stop reading get errors, and the member and the proxy keep serving. */
+@Tag("release")
 class ClientLimitsTest {
     private static final String WATCH = "etcdserverpb.Watch/Watch";
     private static final ByteString LARGE = ByteString.copyFromUtf8("large");

@@ -100,7 +100,7 @@ class GeneratedRequestsTest {
     /**
      * Runs the short version of the test. It shares the machine with other tests and therefore uses
      * long election timeouts, so it misses shorter stalls of the consensus thread. The long version
-     * uses the default timeouts, except in the slice that CI runs.
+     * uses the default timeouts, except in a round of the search.
      */
     @Test
     @Tag("slow")
@@ -110,6 +110,7 @@ class GeneratedRequestsTest {
 
     @Test
     @Tag("long")
+    @Tag("search")
     void norDoesAnyOfAMillion() throws Exception {
         Seeds batches = Seeds.ofLongRun(System.currentTimeMillis(), 50);
         run(

@@ -38,6 +38,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.placement.PdScheduling;
 
@@ -46,6 +47,7 @@ import org.pdtoolkit.placement.PdScheduling;
  * use no I/O, clocks or threads. The Maven class path enforces most of this already. These rules
  * cover what it cannot: parts of the JDK, and packages within one module.
  */
+@Tag("slow")
 class ArchitectureTest {
     private static final Pattern GENERATED = Pattern.compile(".*/org/pdtoolkit/wire/\\w+/.*");
 

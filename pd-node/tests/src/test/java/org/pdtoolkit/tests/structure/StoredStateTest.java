@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.kv.ReplicatedKv;
@@ -28,6 +29,7 @@ import org.pdtoolkit.placement.election.OwnerThreadKv;
  * Checks that all of PD's storage keys are defined in one class, and that only the permitted
  * classes write to the replicated store.
  */
+@Tag("slow")
 class StoredStateTest {
     private static final List<String> MODULES =
             List.of("placement", "cluster", "pd-api", "server", "tools");

@@ -36,6 +36,7 @@ import org.pdtoolkit.tests.support.Await;
  * -Dtestdata.rewrite=true}, the test records the responses that pdctl's {@code TableTest} replays.
  */
 @Tag("long")
+@Tag("real")
 class RealTidbTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Path RECORDING =

@@ -30,6 +30,7 @@ import org.pdtoolkit.tests.support.Ports;
  * stay in {@code target/real-tikv-members-*}.
  */
 @Tag("long")
+@Tag("real")
 class RealTikvMembersTest {
     private static final int STORES = 3;
 

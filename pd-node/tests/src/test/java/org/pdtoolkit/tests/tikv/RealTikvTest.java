@@ -42,6 +42,7 @@ import org.pdtoolkit.tests.support.Await;
  * Logs and data stay in {@code target/real-tikv-*}.
  */
 @Tag("long")
+@Tag("real")
 class RealTikvTest {
     private static final Duration DURATION = Duration.ofMinutes(Long.getLong("tikv.minutes", 5));
     private static final Duration STORE_CHANGE_TIMEOUT = Duration.ofMinutes(8);

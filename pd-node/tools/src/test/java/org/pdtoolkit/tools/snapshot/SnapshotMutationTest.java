@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tools.storage.OfflineException;
@@ -26,6 +27,7 @@ import org.pdtoolkit.tools.storage.Tool;
  *
  * <p>{@code -Dmutation.seeds=N} sets the number of mutations of each file.
  */
+@Tag("slow")
 class SnapshotMutationTest {
     private static final int SEEDS = Integer.getInteger("mutation.seeds", 600);
     private static final int PAGE = 4_096;

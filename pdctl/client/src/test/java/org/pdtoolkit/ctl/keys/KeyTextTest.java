@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +49,7 @@ class KeyTextTest {
     }
 
     @Test
+    @Tag("slow")
     void aHundredThousandKeysComeBackFromEachForm() {
         HexFormat hex = HexFormat.of().withUpperCase();
         for (int i = 0; i < KEYS; i++) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -285,6 +286,7 @@ class VerdictTest {
     }
 
     @Test
+    @Tag("slow")
     void isSafeAndIndependentOfOrderInRandomOutages() {
         Set<Object> covered = new HashSet<>();
         for (int seed = 0; seed < SEEDS; seed++) {

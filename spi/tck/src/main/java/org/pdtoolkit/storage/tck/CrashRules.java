@@ -55,6 +55,7 @@ interface CrashRules extends KitSubject {
 
     @Tag("long")
     @Test
+    @Tag("search")
     default void LOG_05_ORD_04_ORD_07_SNP_01_SNP_04_everyCutOfManyHistories() {
         for (long seed : LongRun.seeds(100, 60)) {
             try {

@@ -25,6 +25,7 @@ interface DamageRules extends KitSubject {
 
     @Tag("long")
     @Test
+    @Tag("search")
     default void STO_01_SNP_03_aFlippedBitInAnyByteOfLargerFilesIsFoundOrHarmless() {
         flipBits(History.random(LongRun.seed(11), 40), opensOfALongRule());
     }
@@ -79,6 +80,7 @@ interface DamageRules extends KitSubject {
 
     @Tag("long")
     @Test
+    @Tag("search")
     default void STO_01_filesCutAnywhereShowAPrefixOrAreRefused() {
         truncateFiles(History.random(LongRun.seed(12), 40), opensOfALongRule());
     }

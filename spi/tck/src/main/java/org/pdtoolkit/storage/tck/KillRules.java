@@ -51,6 +51,7 @@ interface KillRules extends RegionRules {
 
     @Tag("long")
     @Test
+    @Tag("search")
     default void LOG_05_ORD_04_ORD_07_SNP_02_manyKillsKeepAllOrNothing() throws Exception {
         killAtRandom(Kind.RAFT, LongRun.size(250, 25));
     }

@@ -39,6 +39,7 @@ interface RegionCrashRules extends RegionRules {
 
     @Tag("long")
     @Test
+    @Tag("search")
     default void RGN_02_everyCutOfManyHistoriesLeavesAPrefix() {
         for (long seed : LongRun.seeds(200, 30)) {
             losePowerAtEveryStep(

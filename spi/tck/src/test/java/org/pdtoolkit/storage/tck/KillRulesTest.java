@@ -27,6 +27,7 @@ import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.tck.plain.PlainStorageProvider;
 
 /** Tests that killing real processes finds acknowledged writes that a backend has only buffered. */
+@Tag("release")
 class KillRulesTest {
     @TempDir Path temporary;
 
@@ -124,7 +125,6 @@ class KillRulesTest {
         assertTrue(message.contains("killed after ") && message.contains(expected), message);
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"append, expected: <log from", "sync, the ordered store matches no allowed prefix"})
     void aBufferedWriteIsFoundAfterItsCall(String buffered, String expected) {
@@ -133,7 +133,6 @@ class KillRulesTest {
                 expected);
     }
 
-    @Tag("slow")
     @Test
     void bufferedRegionsAreFound() {
         assertFinds(
@@ -141,7 +140,6 @@ class KillRulesTest {
                 "the recovered regions match no allowed prefix");
     }
 
-    @Tag("slow")
     @Test
     void aBackendWithoutTheBufferPasses() throws Exception {
         kit("").LOG_01_LOG_03_LOG_08_ORD_06_SNP_01_acknowledgedCallsSurviveAKill();

@@ -302,6 +302,7 @@ class SchedulerInputTest {
     }
 
     @Test
+    @Tag("slow")
     void theNumberOfSchedulersAndJobsIsBounded() {
         String range = "{'name':'scatter-range','range_name':'r%d','start_key':'','end_key':''}";
         String job =

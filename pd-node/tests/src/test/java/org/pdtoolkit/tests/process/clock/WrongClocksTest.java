@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.bench.FailoverBench;
@@ -36,6 +37,16 @@ class WrongClocksTest {
 
     @Test
     void timestampsNeitherRepeatNorStepBack() throws IOException {
+        run(5, 2);
+    }
+
+    @Test
+    @Tag("release")
+    void norDoTheyOverManyKills() throws IOException {
+        run(KILLS, TRANSFERS);
+    }
+
+    private void run(int kills, int transfers) throws IOException {
         List<String> woven = HostFaultWeaver.flags();
         try (LocalCluster cluster =
                 new LocalCluster(
@@ -52,9 +63,9 @@ class WrongClocksTest {
                     FailoverBench.run(
                             cluster,
                             new Plan(
-                                    KILLS,
+                                    kills,
                                     0,
-                                    TRANSFERS,
+                                    transfers,
                                     COUNT_MAX,
                                     true,
                                     killed -> setClocks(cluster)));

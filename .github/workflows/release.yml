@@ -1,5 +1,6 @@
-# Runs the tests tagged "long" once a week, each part on a machine of its own. Those that need the user's programs are skipped.
-name: Long tests
+# Runs the release check once a week, each part on a machine of its own. The parts "recorded" and "real" need files and
+# programs that these machines lack, so a maintainer runs them before a release.
+name: Release check
 
 on:
   schedule:
@@ -12,11 +13,11 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 360
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
-        parts: [simulation, integration, process tikv-client, guides, fuzz]
+        parts: [simulation, integration, process, guides, fuzz, search, soak]
     steps:
       - uses: actions/checkout@v4
         with:
@@ -29,9 +30,11 @@ jobs:
           java-version: 17
       # Installing packages and creating namespaces need root.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" bash .ci/install
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" scripts/test --long ${{ matrix.parts }}
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" scripts/test --release ${{ matrix.parts }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: logs of ${{ matrix.parts }}
-          path: target/test-logs
+          path: |
+            target/test-logs
+            target/bench-soak/*/*/log.txt

@@ -1,4 +1,4 @@
-package org.pdtoolkit.tests.golden;
+package org.pdtoolkit.tests.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -36,33 +37,28 @@ class HostedClusterTest {
 
     @Test
     void aMemberInheritsNothingFromThePreviousOne() throws IOException {
-        try (HostedCluster cluster = new HostedCluster(idle, directory.resolve("a"))) {
-            String api = startMember(cluster, "first");
+        try (HostedCluster cluster = cluster("first", Elections.SLOW)) {
+            String api = startMember(cluster);
             assertEquals(200, post(api + "config", "{\"leader-schedule-limit\": 7}"));
             assertEquals(200, post(api + "admin/log", "\"error\""));
         }
-        try (HostedCluster cluster = new HostedCluster(idle, directory.resolve("b"))) {
-            String api = startMember(cluster, "second");
+        try (HostedCluster cluster = cluster("second", Elections.SLOW)) {
+            String api = startMember(cluster);
             assertTrue(idle.isEmpty(), "the host is used again");
             String settings = http.get(api + "config/schedule").body();
             assertTrue(settings.contains("\"leader-schedule-limit\": 4"), settings);
         }
 
         assertEquals(1, idle.size());
-        String log = Files.readString(directory.resolve("b/second.log"));
+        String log = Files.readString(directory.resolve("second.log"));
         assertTrue(log.contains("starts: name=second"), log);
         assertFalse(log.contains("starts: name=first"), log);
     }
 
     @Test
     void aFailedStartNamesTheLogWithItsCause() throws IOException {
-        try (HostedCluster cluster = new HostedCluster(idle, directory.resolve("a"))) {
-            List<String> flags = List.of("--no-such-flag");
-            String message =
-                    assertThrows(
-                                    IOException.class,
-                                    () -> cluster.start(List.of("pd1"), Ports.free(2), flags))
-                            .getMessage();
+        try (HostedCluster cluster = cluster("pd1", List.of("--no-such-flag"))) {
+            String message = assertThrows(UncheckedIOException.class, cluster::start).getMessage();
 
             String log = Files.readString(Path.of(message.split("; see ", 2)[1]));
             assertTrue(log.contains("no-such-flag"), log);
@@ -70,10 +66,15 @@ class HostedClusterTest {
         assertTrue(idle.isEmpty(), "a failed host is not used again");
     }
 
+    private HostedCluster cluster(String member, List<String> flags) {
+        return new HostedCluster(
+                idle, new ClusterLayout(List.of(member), "http", Ports.free(2)), directory, flags);
+    }
+
     /** Returns the URL of the member's API, once it leads. */
-    private String startMember(HostedCluster cluster, String name) throws IOException {
-        String api =
-                cluster.start(List.of(name), Ports.free(2), Elections.SLOW).get(0) + "/pd/api/v1/";
+    private String startMember(HostedCluster cluster) {
+        cluster.start();
+        String api = cluster.clientUrls().get(0) + "/pd/api/v1/";
         Await.value(
                 "a leader",
                 () -> http.outcome("GET", api + "config/schedule", ""),

@@ -1,4 +1,4 @@
-package org.pdtoolkit.tests.golden;
+package org.pdtoolkit.tests.process;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.server.MemberHostMain;
-import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.support.Await;
 
 /**
