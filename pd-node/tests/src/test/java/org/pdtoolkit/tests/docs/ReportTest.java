@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.tests.bench.report.Report;
 import org.pdtoolkit.tests.bench.report.Samples;
 
@@ -28,18 +31,32 @@ class ReportTest {
         assertTrue(Files.readString(Documents.README).contains("(pd-node/docs/benchmarks.svg)"));
     }
 
-    @Test
-    void overlappingRangesHaveNoWinner() {
-        for (String other : List.of("1", "2", "9")) {
-            Samples samples =
-                    new Samples(
-                            List.of(
-                                    "failover\tours\t1",
-                                    "failover\tours\t9",
-                                    "failover\ttheirs\t" + other));
-            String page = new Report(samples).insertInto(PAGE);
-            assertTrue(page.contains("| 1 | level |"), page);
-        }
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    # Ranges that touch, or overlap through an outlier, hide no difference.
+                    104 140 146 150 184 | 56 60 67 70 104     | **2.2× worse**
+                    10 11 12 12 13 99   | 22 23 24 24 25 26   | 2.0× better
+                    1 2 3               | 4 6 8               | 3.0× better
+                    4 6 8               | 1 2 3               | **3.0× worse**
+                    # Too few runs, or too much spread, prove neither a difference nor equality.
+                    1                   | 4                   | 4.0× better, unconfirmed
+                    1 3                 | 7 9                 | 4.0× better, unconfirmed
+                    1 6 9               | 2 3 8               | **2.0× worse, unconfirmed**
+                    100 101 102         | 105 106 107         | level
+                    0 0 0               | 0 0 0               | level
+                    """)
+    void theMediansGiveTheVerdictAndTheRunsConfirmIt(String ours, String theirs, String verdict) {
+        Samples samples =
+                new Samples(Stream.concat(runs("ours", ours), runs("theirs", theirs)).toList());
+        String page = new Report(samples).insertInto(PAGE);
+        assertTrue(page.contains("| " + verdict + " |\n"), page);
+    }
+
+    private static Stream<String> runs(String system, String values) {
+        return Stream.of(values.split(" ")).map(value -> "failover\t" + system + "\t" + value);
     }
 
     @Test
@@ -55,11 +72,8 @@ class ReportTest {
                                         "tso rate\ttheirs\t4000")));
         String page = report.insertInto(PAGE);
         assertTrue(
-                page.contains("| 2.0 (1.0 to 3.0) | 8.0 (8.0 to 8.0) | 1 | 4.0× better |"), page);
-        assertTrue(
-                page.contains(
-                        "| 1,000 (1,000 to 1,000) | 4,000 (4,000 to 4,000) | 1 | **4.0× worse** |"),
-                page);
+                page.contains("| 2.0 (1.0 to 3.0) | 8.0 | 1 | 4.0× better, unconfirmed |"), page);
+        assertTrue(page.contains("| 1,000 | 4,000 | 1 | **4.0× worse, unconfirmed** |"), page);
         assertTrue(
                 page.contains("Not measured: The same, with pd-server tuned; No SQL commit"), page);
         List<String> bars =

@@ -70,7 +70,8 @@ final class Chart {
                 "start",
                 FAINT,
                 "Medians, on a logarithmic scale. A thin line"
-                        + " spans the ratios of the best and the worst runs.");
+                        + " spans the ratios of the best and the worst runs."
+                        + " A pale bar has too few runs for their spread.");
         return svg.append("</svg>\n").toString();
     }
 
@@ -82,11 +83,17 @@ final class Chart {
         text(THEIRS, baseline, "end", INK, value(row.theirs().median(), row));
         int end = x(row.advantage());
         add(
-                "<rect x='%d' y='%d' width='%d' height='14' fill='%s'/>",
-                Math.min(end, CENTER), top + 6, Math.max(2, Math.abs(end - CENTER)), colour);
+                "<rect x='%d' y='%d' width='%d' height='14' fill='%s'%s/>",
+                Math.min(end, CENTER),
+                top + 6,
+                Math.max(2, Math.abs(end - CENTER)),
+                colour,
+                row.isLevel() || row.isConfirmed() ? "" : " fill-opacity='0.4'");
         int one = x(row.advantage(row.ours().min(), row.theirs().max()));
         int other = x(row.advantage(row.ours().max(), row.theirs().min()));
-        add("<path d='M%d %dH%d' stroke='%s'/>", one, top + 13, other, INK);
+        if (one != other) {
+            add("<path d='M%d %dH%d' stroke='%s'/>", one, top + 13, other, INK);
+        }
         // The verdict is on the free side of the axis, beyond the line.
         if (row.isWorse()) {
             text(

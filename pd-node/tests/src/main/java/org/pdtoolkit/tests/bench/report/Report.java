@@ -86,6 +86,9 @@ public final class Report {
     }
 
     private static String text(Spread spread) {
+        if (spread.count() == 1) {
+            return Row.number(spread.median());
+        }
         return Row.number(spread.median())
                 + " ("
                 + Row.number(spread.min())

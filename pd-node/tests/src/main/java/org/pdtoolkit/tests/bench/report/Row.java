@@ -4,12 +4,19 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.text.NumberFormat;
 import java.util.Locale;
+import org.apache.commons.statistics.inference.AlternativeHypothesis;
+import org.apache.commons.statistics.inference.MannWhitneyUTest;
 import org.pdtoolkit.tests.bench.report.Samples.Spread;
 
 /** The results of both servers for one measure. */
 record Row(Measure measure, Spread ours, Spread theirs) {
-    /** Differences below this factor are within the variation between runs. */
+    /** Differences below this factor are too small to matter. */
     private static final double LEVEL = 1.1;
+
+    /**
+     * The largest one-sided p-value that confirms a difference. Three runs of each can reach it.
+     */
+    private static final double P_MAX = 0.05;
 
     /** Returns the row, or null if a server has no samples. */
     static Row of(Measure measure, Samples samples) {
@@ -30,10 +37,24 @@ record Row(Measure measure, Spread ours, Spread theirs) {
         return measure.rate() ? ourValue / theirValue : theirValue / ourValue;
     }
 
-    /** Returns whether the runs show no winner: their ranges overlap, or the medians are close. */
+    /** Returns whether the medians are close, however much the runs vary. */
     boolean isLevel() {
-        boolean overlap = ours.min() <= theirs.max() && theirs.min() <= ours.max();
-        return overlap || (advantage() < LEVEL && advantage() > 1 / LEVEL);
+        return advantage() < LEVEL && advantage() > 1 / LEVEL;
+    }
+
+    /** Returns whether a Mann-Whitney U test supports the order of the medians. */
+    boolean isConfirmed() {
+        AlternativeHypothesis order =
+                ours.median() < theirs.median()
+                        ? AlternativeHypothesis.LESS_THAN
+                        : AlternativeHypothesis.GREATER_THAN;
+        double p =
+                MannWhitneyUTest.withDefaults()
+                        .with(order)
+                        .test(ours.toArray(), theirs.toArray())
+                        .getPValue();
+        // Three runs of each give exactly the limit, apart from rounding.
+        return (float) p <= (float) P_MAX;
     }
 
     boolean isWorse() {
@@ -45,7 +66,8 @@ record Row(Measure measure, Spread ours, Spread theirs) {
         return isLevel()
                 ? "level"
                 : (Double.isFinite(factor) ? number(factor) + "× " : "")
-                        + (isWorse() ? "worse" : "better");
+                        + (isWorse() ? "worse" : "better")
+                        + (isConfirmed() ? "" : ", unconfirmed");
     }
 
     /** Formats a figure with two significant digits, or three from 100 on. */

@@ -18,8 +18,28 @@ import java.util.Map;
 public final class Samples {
     private final Map<List<String>, List<String>> values = new HashMap<>();
 
-    /** The median and the extremes of the samples of one system. */
-    record Spread(double median, double min, double max, int count) {}
+    /** The runs of one system, in ascending order. */
+    record Spread(List<Double> sorted) {
+        int count() {
+            return sorted.size();
+        }
+
+        double median() {
+            return (sorted.get((count() - 1) / 2) + sorted.get(count() / 2)) / 2;
+        }
+
+        double min() {
+            return sorted.get(0);
+        }
+
+        double max() {
+            return sorted.get(count() - 1);
+        }
+
+        double[] toArray() {
+            return sorted.stream().mapToDouble(Double::doubleValue).toArray();
+        }
+    }
 
     public Samples(List<String> lines) {
         for (String line : lines) {
@@ -52,18 +72,11 @@ public final class Samples {
 
     /** Returns the samples multiplied by a factor, or null if there are none. */
     Spread of(String measure, String system, double factor) {
-        double[] sorted =
+        List<Double> sorted =
                 values.getOrDefault(List.of(measure, system), List.of()).stream()
-                        .mapToDouble(text -> Double.parseDouble(text) * factor)
+                        .map(text -> Double.parseDouble(text) * factor)
                         .sorted()
-                        .toArray();
-        int count = sorted.length;
-        return count == 0
-                ? null
-                : new Spread(
-                        (sorted[(count - 1) / 2] + sorted[count / 2]) / 2,
-                        sorted[0],
-                        sorted[count - 1],
-                        count);
+                        .toList();
+        return sorted.isEmpty() ? null : new Spread(sorted);
     }
 }
