@@ -35,7 +35,10 @@ final class BurstLoad implements AutoCloseable {
                         .filter(other -> !other.equals(url));
         try {
             client.run(
-                    new BurstClient.Target(URI.create(url), cluster.clientTls(), leader), seed, 1);
+                    new BurstClient.Target(
+                            URI.create(url), cluster.tlsOf(SoakSecurity.ADMIN), leader),
+                    seed,
+                    1);
         } catch (ProtocolViolation e) {
             violations.add(e.getMessage());
         }

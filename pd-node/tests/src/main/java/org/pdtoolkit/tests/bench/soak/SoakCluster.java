@@ -100,7 +100,8 @@ final class SoakCluster implements AutoCloseable {
         List<NodeProcess> nodes = MEMBERS.stream().map(name -> member(name, layout)).toList();
         local =
                 new LocalCluster(
-                        nodes, observed(new PdEndpoints(layout.clientUrls(), clientTls())));
+                        nodes,
+                        observed(new PdEndpoints(layout.clientUrls(), tlsOf(SoakSecurity.STORE))));
         for (String member : MEMBERS) {
             logs.add(new LogPipe(options.directory().resolve(member).resolve("log")));
             int port = URI.create(layout.advertisedPeerUrl(member)).getPort();
@@ -137,9 +138,9 @@ final class SoakCluster implements AutoCloseable {
         return name;
     }
 
-    /** Returns the TLS files of the gRPC clients. */
-    Optional<TlsFiles> clientTls() {
-        return Optional.of(security.files(SoakSecurity.STORE));
+    /** Returns the TLS files of a gRPC client, by its name in {@link SoakSecurity}. */
+    Optional<TlsFiles> tlsOf(String client) {
+        return Optional.of(security.files(client));
     }
 
     static String datacenter(String member) {

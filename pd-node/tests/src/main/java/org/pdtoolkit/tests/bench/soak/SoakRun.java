@@ -129,7 +129,7 @@ final class SoakRun implements AutoCloseable {
         stores =
                 StoreSimulator.start(
                         cluster.local().clientUrls(),
-                        cluster.clientTls(),
+                        cluster.tlsOf(SoakSecurity.STORE),
                         STORES,
                         options.regions(),
                         ids::add,

@@ -14,13 +14,16 @@ import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.support.Await;
 
-/** Mutual TLS and roles, set up as in the guides. No client of the load is an admin. */
+/** Mutual TLS and roles, set up as in the guides. */
 final class SoakSecurity {
-    /** The certificate of the simulated stores and of all gRPC and etcd clients. */
+    /** The certificate of the simulated stores and of most gRPC and etcd clients. */
     static final String STORE = "store";
 
     /** The certificate for PD's HTTP API. */
     static final String OPERATOR = "operator";
+
+    /** The certificate of the bursts, which include snapshots. */
+    static final String ADMIN = "admin";
 
     private static final String CONFIG =
             """
@@ -49,7 +52,7 @@ final class SoakSecurity {
                 new ArrayList<>(
                         List.of(launcher.toString(), "certs", "init", certificates.toString()));
         SoakCluster.MEMBERS.forEach(name -> command.add("--member=" + name + "=127.0.0.1"));
-        List.of("admin", OPERATOR, STORE).forEach(name -> command.add("--client=" + name));
+        List.of(ADMIN, OPERATOR, STORE).forEach(name -> command.add("--client=" + name));
         try (NodeProcess tool =
                 new NodeProcess("certs", config.resolveSibling("certs.log"), command)) {
             tool.start();

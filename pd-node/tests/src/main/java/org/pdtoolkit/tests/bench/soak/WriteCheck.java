@@ -38,7 +38,10 @@ final class WriteCheck implements AutoCloseable {
         this.cluster = cluster;
         this.violations = violations;
         endpoints =
-                cluster.observed(new PdEndpoints(cluster.local().clientUrls(), cluster.clientTls()))
+                cluster.observed(
+                                new PdEndpoints(
+                                        cluster.local().clientUrls(),
+                                        cluster.tlsOf(SoakSecurity.STORE)))
                         .paced(PAUSE);
     }
 
