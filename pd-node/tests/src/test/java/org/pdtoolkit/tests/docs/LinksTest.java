@@ -49,7 +49,8 @@ class LinksTest {
         for (Path page : Documents.pages()) {
             for (String path : Documents.matches(REPOSITORY_PATH, Files.readString(page))) {
                 paths++;
-                if (!Files.exists(Documents.ROOT.resolve(path))) {
+                // Not every build creates a module's output directory.
+                if (!Files.exists(Documents.ROOT.resolve(path.replaceFirst("/target$", "")))) {
                     missing.add(page.getFileName() + ": " + path);
                 }
             }
