@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.cluster.region.RegionSyncBuffer;
@@ -13,6 +14,7 @@ import org.pdtoolkit.tests.process.NodeProcess;
  * Runs the migration script's move with real standbys, and needs no pd-server: the old members are
  * pd-node too. As with TiUP, old and new members share their units and directories.
  */
+@Tag("release")
 class MigrationStandbyTest {
     private static final String PLAN =
             """

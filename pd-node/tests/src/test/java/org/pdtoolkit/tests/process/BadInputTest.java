@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
@@ -27,6 +28,7 @@ import org.pdtoolkit.tests.support.Ports;
  * Operator mistakes and invalid client input produce a clear error and the right status, and lose
  * no data.
  */
+@Tag("release")
 class BadInputTest {
     private static final int GARBAGE_CONNECTIONS = 10_000;
 

@@ -16,8 +16,13 @@ import org.pdtoolkit.tests.support.Ports;
  * read its log. It has no {@link #nodes}. Not thread-safe.
  */
 public final class HostedCluster extends LocalCluster {
-    /** The idle hosts of this JVM. They exit with it, because their input ends. */
+    /** The idle hosts of this JVM. */
     private static final Deque<MemberHost> SHARED = new ConcurrentLinkedDeque<>();
+
+    static {
+        // Waiting for the hosts adds their CPU time to that of this JVM.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> SHARED.forEach(MemberHost::close)));
+    }
 
     private final Deque<MemberHost> idle;
     private final ClusterLayout layout;

@@ -29,7 +29,7 @@ class HostedClusterTest {
     @TempDir Path directory;
 
     @AfterEach
-    void endHosts() throws IOException {
+    void endHosts() {
         for (MemberHost host : idle) {
             host.close();
         }
