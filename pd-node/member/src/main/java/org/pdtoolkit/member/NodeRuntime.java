@@ -653,7 +653,8 @@ public final class NodeRuntime implements AutoCloseable {
 
     /** Closes the storage, after {@link #stop}. */
     public void closeStorage() {
-        storage.close();
+storage.close();
+guard.unlock();
     }
 
     /** Transfers the leadership, if this member leads, to the best member that takes it. */

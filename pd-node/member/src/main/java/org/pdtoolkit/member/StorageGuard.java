@@ -2,13 +2,8 @@ package org.pdtoolkit.member;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -23,12 +18,11 @@ import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.Fuse;
-import org.pdtoolkit.storage.support.WatchedFiles;
 
 /**
  * Takes a running member out of the cluster when its storage is damaged or its files are lost (ADR
  * 0031), and keeps its {@link CommitMark} current. The process stays, because its memory may hold
- * the only copy of the data.
+ * the only copy of the data. It exits if the files were only moved, and are back.
  *
  * <p>All file access is on the "storage-guard" thread, so a slow disk delays nothing else. The
  * other methods are thread-safe.
@@ -36,7 +30,10 @@ import org.pdtoolkit.storage.support.WatchedFiles;
 final class StorageGuard implements Worker {
     private static final Logger LOG = LogManager.getLogger(StorageGuard.class);
     private static final int CAUSES_MAX = 16;
-    private static final String LOCK = "LOCK";
+    private static final int RECHECK_MILLIS = 1_000;
+
+    /** Files must be back for this many checks in a row, because a script may still move them. */
+    private static final int RECHECKS = 2;
 
     private final Path directory;
     private final Storage storage;
@@ -46,15 +43,18 @@ final class StorageGuard implements Worker {
     private final ArrayBlockingQueue<Boolean> wake = new ArrayBlockingQueue<>(1);
     private final AtomicBoolean checkDue = new AtomicBoolean();
 
-    /** The entries that any backend's directory may have, as they were at the start. */
-    private final Map<Path, BasicFileAttributes> common = new LinkedHashMap<>();
-
+    private DirectoryKeeper keeper;
     private LongSupplier lastLogged;
     private Runnable leaveCluster;
     private volatile boolean started;
     private volatile boolean running = true;
     private volatile long marked;
     private boolean left;
+
+    /** Whether a read has found wrong bytes, which no check of the files' places can undo. */
+    private volatile boolean corrupt;
+
+    private int passedChecks;
 
     /**
      * @param exit handles the fatal errors that are not damage
@@ -86,13 +86,7 @@ final class StorageGuard implements Worker {
                         .filter(mark -> mark.identity().equals(identity))
                         .map(CommitMark::index)
                         .orElse(0L);
-        for (Path path : List.of(directory, directory.resolve(LOCK), directory.resolve("FORMAT"))) {
-            try {
-                WatchedFiles.attributes(path).ifPresent(found -> common.put(path, found));
-            } catch (IOException e) {
-                LOG.warn("the loss of {} will not be noticed: {}", path, e.toString());
-            }
-        }
+        keeper = new DirectoryKeeper(directory, !storage.filesOfLog().isEmpty());
         started = true;
     }
 
@@ -117,6 +111,9 @@ final class StorageGuard implements Worker {
 
     /** Ends this member's leadership and its writes at once. */
     void onDamage(StorageException.Corrupt damage) {
+        if (!Fuse.isLoss(damage)) {
+            corrupt = true;
+        }
         String cause = RepairState.withoutAdvice(damage);
         if (started && state.storageDamage(cause)) {
             LOG.error(
@@ -146,28 +143,22 @@ final class StorageGuard implements Worker {
         }
     }
 
-    private void verifyFiles() {
+    /** Returns whether all files were found in place. */
+    private boolean verifyFiles() {
         try {
             storage.verifyFilesInPlace();
-            common.forEach(StorageGuard::verify);
+            keeper.check();
+            return true;
         } catch (StorageException.Corrupt e) {
             onDamage(e);
-        }
-    }
-
-    /** The node itself replaces {@code FORMAT}, so only the lock must keep its inode. */
-    private static void verify(Path path, BasicFileAttributes before) {
-        try {
-            Optional<BasicFileAttributes> now = WatchedFiles.attributes(path);
-            if (now.isEmpty()) {
-                throw Fuse.lost(path, "deleted or moved");
-            }
-            if (path.endsWith(LOCK) && !Objects.equals(before.fileKey(), now.get().fileKey())) {
-                throw Fuse.lost(path, "replaced");
-            }
         } catch (IOException e) {
-            LOG.debug("cannot check {}: {}", path, e.toString());
+            LOG.debug("cannot check {}: {}", directory, e.toString());
+        } catch (StorageException.Failed e) {
+            if (state.storageDamage().isEmpty()) {
+                throw e;
+            }
         }
+        return false;
     }
 
     private void writeMark() {
@@ -182,6 +173,7 @@ final class StorageGuard implements Worker {
 
     private void step() {
         if (left) {
+            recheck();
             return;
         }
         if (checkDue.getAndSet(false)) {
@@ -197,6 +189,27 @@ final class StorageGuard implements Worker {
         }
     }
 
+    private void recheck() {
+        if (!running || passedChecks == RECHECKS) {
+            return;
+        }
+        passedChecks = verifyFiles() && !corrupt ? passedChecks + 1 : 0;
+        if (passedChecks == RECHECKS) {
+            exit.accept(new FilesReturnedException(directory));
+        }
+    }
+
+    /** Releases a lock that was taken again. Call after the storage is closed. */
+    void unlock() {
+        try {
+            if (keeper != null) {
+                keeper.close();
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot unlock {}: {}", directory, e.toString());
+        }
+    }
+
     /** Ends the thread after a last step. Call after the consensus thread has stopped. */
     void stop() {
         running = false;
@@ -207,7 +220,8 @@ final class StorageGuard implements Worker {
     public void run() {
         try {
             while (running) {
-                wake.take();
+                // The timer has stopped once the member has left.
+                wake.poll(RECHECK_MILLIS, TimeUnit.MILLISECONDS);
                 step();
             }
             step();

@@ -15,6 +15,7 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.config.DiscoverySettings;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.member.FilesReturnedException;
 import org.pdtoolkit.member.MemberRemovedException;
 import org.pdtoolkit.member.peer.OpenFiles;
 import org.pdtoolkit.member.start.EtcdLayout;
@@ -276,6 +277,9 @@ public final class Main {
         String lastText = "pd-node: stopped: " + cause.getMessage() + "\n";
         if (cause instanceof MemberRemovedException) {
             end(EXIT_REMOVED, lastText);
+        } else if (cause instanceof FilesReturnedException) {
+            LogManager.getLogger(Main.class).warn(Logging.EXIT, "stopping: {}", cause.getMessage());
+            end(EXIT_FAILED, lastText);
         } else {
             LogManager.getLogger(Main.class)
                     .fatal(Logging.EXIT, "stopping the node because of a fatal error", cause);

@@ -73,7 +73,7 @@ public interface Storage extends AutoCloseable {
 
     /**
      * Checks that the files in use are still in the directory, as this storage has written them.
-     * The node calls this every second, so it must not read much. Thread-safe. See rule STO-06.
+     * The node calls this every second, so it must not read much. Thread-safe. See rule STO-06. If the check passes after it has thrown {@code Fuse.lost}, the node restarts on these files.
      *
      * @throws StorageException.Corrupt with the name of a lost file. Reads continue to work as far
      *     as memory and the open files allow, so that the data can be saved.

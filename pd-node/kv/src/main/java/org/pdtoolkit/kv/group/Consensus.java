@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 public interface Consensus {
     /** The next step for a running member with {@link #storageDamage}. */
     String STORAGE_DAMAGE_ADVICE =
-            "If the other members have a quorum, stop this one and run 'pd-node storage repair'."
+            "If files were only moved, move them back. If the other members have a quorum,"
+                    + " stop this one and run 'pd-node storage repair'."
                     + " Otherwise its memory may hold the only copy: run 'pdctl snapshot save"
                     + " --allow-stale FILE' before any restart, and then 'pdctl recover'";
 

@@ -112,6 +112,18 @@ final class SoleMember implements AutoCloseable {
         return runtime.consensus().storageDamage();
     }
 
+    /** Waits until the member asks for the end of its process, and returns the reason. */
+    Throwable awaitExit() {
+        Await.until("the exit", () -> !fatal.isEmpty());
+        return fatal.remove(0);
+    }
+
+    /** Waits for more checks than a damaged member needs to exit. Fails if it exits. */
+    void awaitRechecks() {
+        int target = checks.get() + 4;
+        await("further checks of the files", () -> checks.get() >= target);
+    }
+
     static Bytes key(int number) {
         return Bytes.utf8("/app/" + number);
     }

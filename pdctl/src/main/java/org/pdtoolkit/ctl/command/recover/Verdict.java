@@ -200,9 +200,8 @@ public final class Verdict {
         plan.found(
                 Situation.PD_QUORUM_LOST,
                 "PD has no quorum, and the storage of " + names + " is damaged.");
-        plan.step(
-                State.NEXT,
-                "Save the newest data now. A restart of "
+        plan.step(State.NEXT, "If files were only moved, move them back: the members then exit, and a restart"
++ " loses nothing. Otherwise save the newest data now. A restart of "
                         + names
                         + " loses what is only in memory:",
                 plan.pdctl("snapshot save --allow-stale " + RESCUE_FILE));

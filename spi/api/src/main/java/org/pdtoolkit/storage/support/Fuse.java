@@ -15,6 +15,8 @@ public final class Fuse {
             "Repair the member with 'pd-node storage repair DIR --config FILE', or restore a"
                     + " backup if the other members have no quorum";
 
+    private static final String LOST = " while it was in use. " + REPAIR;
+
     private volatile String blown;
     private volatile boolean closed;
 
@@ -86,8 +88,12 @@ public final class Fuse {
      * @param fate what happened to the file, such as "deleted"
      */
     public static StorageException lost(Path file, String fate) {
-        return new StorageException.Corrupt(
-                file + " was " + fate + " while it was in use. " + REPAIR);
+        return new StorageException.Corrupt(file + " was " + fate + LOST);
+    }
+
+    /** Returns whether {@link #lost} has created the exception. */
+    public static boolean isLoss(StorageException.Corrupt damage) {
+        return damage.getMessage().endsWith(LOST);
     }
 
     /** Returns whether a failure has been recorded. */

@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -23,6 +24,8 @@ import java.util.zip.CRC32C;
 final class WatchedChannel extends FileChannel {
     private static final int SAMPLE_BYTES = 512;
     private static final int SCAN_BYTES = 64 << 10;
+    private static final String TRUNCATED = "truncated";
+    private static final String OVERWRITTEN = "overwritten or truncated";
 
     /** The checksum of the start of one write. */
     private record Sample(long position, int bytes, int crc) {
@@ -58,6 +61,9 @@ final class WatchedChannel extends FileChannel {
 
     /** The latest write at the last check. The next write would hide the loss of a later one. */
     private volatile Sample checked = Sample.NONE;
+
+    /** A confirmed change of the content. It is final: samples cannot show that it was undone. */
+    private volatile String spoiled;
 
     WatchedChannel(Path file, FileChannel channel) throws IOException {
         this.channel = channel;
@@ -95,8 +101,13 @@ final class WatchedChannel extends FileChannel {
     /**
      * Returns what has happened to the file, if anything. Does not block the writer, so a
      * concurrent write may cause a wrong finding.
+     *
+     * @param strict whether a file that cannot be checked counts as lost
      */
-    Optional<String> fate(Path file) {
+    Optional<String> fate(Path file, boolean strict) {
+        if (spoiled != null) {
+            return Optional.of(spoiled);
+        }
         Sample newest = latest;
         try {
             Optional<BasicFileAttributes> found = WatchedFiles.attributes(file);
@@ -108,15 +119,16 @@ final class WatchedChannel extends FileChannel {
                 return Optional.of("replaced");
             }
             if (found.get().size() < sizeMin) {
-                return Optional.of("truncated");
+                return Optional.of(TRUNCATED);
             }
             try (FileChannel reader = FileChannel.open(file, StandardOpenOption.READ)) {
                 if (!head.isIn(reader) || !checked.isIn(reader) || !newest.isIn(reader)) {
-                    return Optional.of("overwritten or truncated");
+                    return Optional.of(OVERWRITTEN);
                 }
             }
         } catch (IOException e) {
-            return Optional.empty(); // No evidence of a loss: the process may lack descriptors.
+            // No evidence of a loss: the process may lack descriptors.
+            return strict ? Optional.of("made unreadable") : Optional.empty();
         }
         advance();
         return Optional.empty();
@@ -127,8 +139,10 @@ final class WatchedChannel extends FileChannel {
     }
 
     /** Like {@link #fate}, but exact. */
-    synchronized Optional<String> fateWithoutWrites(Path file) {
-        return fate(file);
+    synchronized Optional<String> fateWithoutWrites(Path file, boolean strict) {
+        Optional<String> fate = fate(file, strict);
+        spoiled = fate.filter(Set.of(TRUNCATED, OVERWRITTEN)::contains).orElse(null);
+        return fate;
     }
 
     @Override

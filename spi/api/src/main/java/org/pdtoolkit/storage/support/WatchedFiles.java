@@ -25,6 +25,7 @@ import org.pdtoolkit.storage.StorageException;
  */
 public final class WatchedFiles {
     private final Map<Path, WatchedChannel> files = new ConcurrentSkipListMap<>();
+    private volatile boolean reportedLoss;
 
     /** Like {@link DurableFiles#open}. The channel supports only positional writes. */
     public FileChannel open(Path file, OpenOption... options) throws IOException {
@@ -84,7 +85,8 @@ public final class WatchedFiles {
     }
 
     /**
-     * Checks all files, with one stat call and at most three short reads each.
+     * Checks all files, with one stat call and at most three short reads each. After a loss, the
+     * check passes again only if the files were merely moved, and all are back.
      *
      * @throws StorageException.Corrupt if one is lost
      */
@@ -92,7 +94,7 @@ public final class WatchedFiles {
         files.forEach(
                 (file, channel) -> {
                     if (!file.toString().endsWith(DurableFiles.TEMPORARY)
-                            && channel.fate(file).isPresent()) {
+                            && channel.fate(file, reportedLoss).isPresent()) {
                         confirm(file, channel);
                     }
                 });
@@ -101,8 +103,9 @@ public final class WatchedFiles {
     /** Repeats a failed check while the backend can neither write, rename nor delete the file. */
     private synchronized void confirm(Path file, WatchedChannel channel) {
         if (files.get(file) == channel) {
-            Optional<String> fate = channel.fateWithoutWrites(file);
+            Optional<String> fate = channel.fateWithoutWrites(file, reportedLoss);
             if (fate.isPresent()) {
+                reportedLoss = true;
                 throw Fuse.lost(file, fate.get());
             }
         }
