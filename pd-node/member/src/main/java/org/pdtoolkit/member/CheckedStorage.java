@@ -41,7 +41,7 @@ record CheckedStorage(
             storage = environment.openStorage(options);
             ObservedStore ordered = new ObservedStore(storage.ordered(), environment, timings);
             StorageCheck check = check(options.dataDir(), storage, ordered, limits);
-            if (check.lacksOnlyLog() && ForcedCluster.isDue(options)) {
+            if (check.isSalvageable() && ForcedCluster.isDue(options)) {
                 LostLog lost =
                         LostLog.begin(
                                 options, storage, Instant.ofEpochMilli(environment.wallMillis()));

@@ -9,7 +9,6 @@ import java.util.Optional;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.Member;
-import org.pdtoolkit.member.disk.LogScan;
 import org.pdtoolkit.member.start.ClusterIdentity;
 import org.pdtoolkit.member.start.CommitMark;
 import org.pdtoolkit.member.start.NodeOptions;
@@ -23,6 +22,7 @@ import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
+import org.pdtoolkit.storage.support.Directories;
 import org.pdtoolkit.storage.support.DurableFiles;
 
 /**
@@ -31,16 +31,25 @@ import org.pdtoolkit.storage.support.DurableFiles;
  *
  * <p>The first write is the {@code lost-data} marker, which only force-new-cluster deletes. After
  * an interruption, the member therefore cannot serve without moving ids and timestamps ahead.
+ *
+ * <p>The readable entries of a damaged log are copied to a storage in the subdirectory {@code
+ * salvaged-log} before that log is moved aside, and from there to the new log.
  */
 final class LostLog {
     private static final Logger LOG = LogManager.getLogger(LostLog.class);
 
+    private static final String COPY = "salvaged-log";
+    private static final String PARTIAL_COPY = COPY + DurableFiles.TEMPORARY;
+    private static final int COPY_BYTES = 1 << 20;
+
+    private final NodeOptions options;
     private final Path directory;
     private final ClusterIdentity identity;
     private final Optional<CommitMark> mark;
 
-    private LostLog(Path directory, ClusterIdentity identity, Optional<CommitMark> mark) {
-        this.directory = directory;
+    private LostLog(NodeOptions options, ClusterIdentity identity, Optional<CommitMark> mark) {
+        this.options = options;
+        this.directory = options.dataDir();
         this.identity = identity;
         this.mark = mark;
     }
@@ -51,17 +60,16 @@ final class LostLog {
     static LostLog begin(NodeOptions options, Storage storage, Instant now) throws IOException {
         Path directory = options.dataDir();
         Optional<CommitMark> mark = CommitMark.read(directory);
-        Optional<ClusterIdentity> logged = Optional.empty();
-        boolean damaged = false;
-        try {
-            logged = StoredGroup.identity(storage.log());
-            LogScan.after(storage.log(), 0).forEach(entry -> {});
-        } catch (StorageException.Corrupt e) {
-            if (storage.filesOfLog().isEmpty() || storage.ordered().applied().index() == 0) {
-                throw e;
-            }
-            damaged = true;
+        boolean damaged = LogRemains.isDamaged(storage);
+        if (damaged && storage.filesOfLog().isEmpty()) {
+            throw new StorageException.Corrupt(
+                    directory + ": the Raft log is damaged, and this backend cannot set it aside");
         }
+        LogRemains remains = LogRemains.of(storage);
+        Optional<ClusterIdentity> logged =
+                isInterrupted(directory)
+                        ? identityOfCopy(options)
+                        : remains.log().flatMap(StoredGroup::identity);
         ClusterIdentity identity =
                 logged.or(() -> mark.map(CommitMark::identity))
                         .orElseGet(() -> identityByName(options, storage));
@@ -72,9 +80,58 @@ final class LostLog {
                 "the Raft log was lost, and the start with --force-new-cluster was"
                         + " interrupted: repeat it");
         if (damaged) {
+            if (!isInterrupted(directory)
+                    && remains.lastIndex() > storage.ordered().applied().index()) {
+                saveCopy(options, identity, remains, storage.ordered().applied());
+            }
             setAside(storage.filesOfLog(), directory.resolve(RepairState.setAsideName(now)));
         }
-        return new LostLog(directory, identity, mark);
+        return new LostLog(options, identity, mark);
+    }
+
+    /** Returns whether entries were saved from a damaged log, and may not be in the new log yet. */
+    static boolean isInterrupted(Path directory) {
+        return Files.isDirectory(directory.resolve(COPY));
+    }
+
+    private static void saveCopy(
+            NodeOptions options, ClusterIdentity identity, LogRemains remains, AppliedState applied)
+            throws IOException {
+        Path incomplete = options.dataDir().resolve(PARTIAL_COPY);
+        Directories.deleteAll(incomplete);
+        try (Storage copy = options.storage().open(incomplete)) {
+            copy.log().initialize(identity.encode());
+            copy(remains.log().orElseThrow(), applied, remains.lastIndex(), copy.log());
+        }
+        DurableFiles.rename(incomplete, options.dataDir().resolve(COPY));
+        DurableFiles.syncDirectory(options.dataDir());
+    }
+
+    private static Optional<ClusterIdentity> identityOfCopy(NodeOptions options) {
+        try (Storage copy = options.storage().openUnchanged(options.dataDir().resolve(COPY))) {
+            return StoredGroup.identity(copy.log());
+        }
+    }
+
+    private void restoreCopy(AppliedState applied, LogStore log) throws IOException {
+        try (Storage copy = options.storage().openUnchanged(directory.resolve(COPY))) {
+            copy(copy.log(), applied, copy.log().lastIndex(), log);
+        }
+        Path obsolete = directory.resolve(PARTIAL_COPY);
+        DurableFiles.rename(directory.resolve(COPY), obsolete);
+        DurableFiles.syncDirectory(directory);
+        Directories.deleteAll(obsolete);
+    }
+
+    /** Replaces the content of a log with the entries from after the state up to {@code last}. */
+    private static void copy(LogStore from, AppliedState applied, long last, LogStore to) {
+        HardState hard =
+                new HardState(
+                        Math.max(from.hardState().term(), from.term(last)), 0, applied.index());
+        to.reset(applied.index(), applied.term(), hard);
+        while (to.lastIndex() < last) {
+            to.append(hard, from.read(to.lastIndex() + 1, last + 1, COPY_BYTES));
+        }
     }
 
     /**
@@ -121,6 +178,9 @@ final class LostLog {
             log.initialize(identity.encode());
         }
         long committed = Math.max(log.hardState().commit(), mark.map(CommitMark::index).orElse(0L));
+        if (isInterrupted(directory)) {
+            restoreCopy(applied, log);
+        }
         StartDecision.repairLog(log, applied);
         HardState hard = log.hardState();
         long kept = log.lastIndex();
@@ -129,14 +189,10 @@ final class LostLog {
         }
         LOG.warn(
                 "force-new-cluster: the Raft log is lost; continuing with the data up to"
-                        + " index {}. {}."
+                        + " index {}; {}."
                         + " PD moves ids and timestamps ahead, as after a restore",
                 kept,
-                committed > kept
-                        ? "At least "
-                                + (committed - kept)
-                                + " later entries were committed, and their writes are lost"
-                        : "Any later writes are lost, but this directory records none");
+                LogRemains.loss(kept, committed));
         CommitMark.delete(directory);
     }
 }

@@ -51,6 +51,9 @@ public final class StorageCheck {
 
     private KvMachine machine;
 
+    /** Null unless the state is intact, and only log entries are lost. */
+    private LogRemains remains;
+
     private StorageCheck(Path directory, Storage storage) {
         this.directory = directory;
         this.storage = storage;
@@ -78,12 +81,18 @@ public final class StorageCheck {
         } catch (StorageException.Corrupt e) {
             check.logLoss(RepairState.withoutAdvice(e));
         }
+        if (LostLog.isInterrupted(directory)) {
+            check.logLoss(directory + ": a start with --force-new-cluster was interrupted");
+        }
         try {
             check.checkState(loader);
         } catch (StorageException.Corrupt | IllegalArgumentException e) {
             String cause = RepairState.withoutAdvice(e);
             check.problem(
                     cause.startsWith(directory.toString()) ? cause : check.state() + ": " + cause);
+        }
+        if (check.logLosses > 0 && check.logLosses == check.problems.size()) {
+            check.remains = LogRemains.of(storage);
         }
         return check;
     }
@@ -118,19 +127,38 @@ public final class StorageCheck {
         return List.copyOf(notes);
     }
 
-    /** Returns whether there is an intact state, and only log entries are lost. */
-    boolean lacksOnlyLog() {
-        return logLosses > 0
-                && logLosses == problems.size()
-                && (applied.index() > 0 || hasEntries());
+    /**
+     * Returns whether force-new-cluster can continue this cluster. PD's first write is its cluster
+     * id, so data without any key would become another cluster.
+     */
+    boolean isSalvageable() {
+        return remains != null
+                && (machine.revision() > 1
+                        || remains.writesKeys()
+                        || LostLog.isInterrupted(directory));
     }
 
-    private boolean hasEntries() {
-        try {
-            return storage.log().lastIndex() > 0;
-        } catch (StorageException.Corrupt e) {
-            return false;
+    private String salvageAdvice() {
+        if (remains == null) {
+            return "";
         }
+        if (LostLog.isInterrupted(directory)) {
+            return ". To finish the salvage, start again with --force-new-cluster";
+        }
+        if (!isSalvageable()) {
+            return ". Nothing can be salvaged: the data up to index "
+                    + remains.lastIndex()
+                    + " has no key, not even the cluster id";
+        }
+        long committed =
+                Math.max(
+                        remains.log().map(log -> log.hardState().commit()).orElse(0L),
+                        CommitMark.read(directory).map(CommitMark::index).orElse(0L));
+        return ". Without a quorum and a backup, start once with --force-new-cluster: it keeps the"
+                + " data up to index "
+                + remains.lastIndex()
+                + "; "
+                + LogRemains.loss(remains.lastIndex(), committed);
     }
 
     /** Returns the loaded key-value store. Call only if there is no problem. */
@@ -151,12 +179,7 @@ public final class StorageCheck {
                             + String.join("\n  ", problems)
                             + "\n"
                             + RepairState.ADVICE
-                            + (lacksOnlyLog()
-                                    ? ". Without a quorum and a backup, start once with"
-                                            + " --force-new-cluster:"
-                                            + " it keeps the state, which is intact, and"
-                                            + " gives up the lost entries"
-                                    : ""));
+                            + salvageAdvice());
         }
     }
 

@@ -2,6 +2,7 @@ package org.pdtoolkit.storage;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The open storage of one node.
@@ -73,7 +74,8 @@ public interface Storage extends AutoCloseable {
 
     /**
      * Checks that the files in use are still in the directory, as this storage has written them.
-     * The node calls this every second, so it must not read much. Thread-safe. See rule STO-06. If the check passes after it has thrown {@code Fuse.lost}, the node restarts on these files.
+     * The node calls this every second, so it must not read much. Thread-safe. See rule STO-06. If
+     * the check passes after it has thrown {@code Fuse.lost}, the node restarts on these files.
      *
      * @throws StorageException.Corrupt with the name of a lost file. Reads continue to work as far
      *     as memory and the open files allow, so that the data can be saved.
@@ -87,6 +89,18 @@ public interface Storage extends AutoCloseable {
      */
     default List<Path> filesOfLog() {
         return List.of();
+    }
+
+    /**
+     * Returns a corrupt log as it was before its first damaged write, or empty if the backend
+     * cannot read that. Force-new-cluster keeps its entries after the applied index, up to the
+     * first whose read reports corruption.
+     *
+     * <p>Call only before {@link #finishOpening}. Changes no file. The result is read-only, and
+     * valid until this storage is closed.
+     */
+    default Optional<LogStore> logBeforeDamage() {
+        return Optional.empty();
     }
 
     /** Like {@link #filesOfLog}, for the applied state. */

@@ -60,6 +60,12 @@ final class FileLogStore implements LogStore {
         return new FileLogStore(segments, replay, fuse);
     }
 
+    /** Returns the read-only part of a corrupt log that follows the state. It needs no closing. */
+    static FileLogStore openUntilDamage(LogSegments segments, long applied, Fuse fuse)
+            throws IOException {
+        return new FileLogStore(segments, segments.replayUntilDamage(applied), fuse);
+    }
+
     /** Removes the leftovers of a crash. Call before the first write. */
     void recover() throws IOException {
         segments.recover();

@@ -5,8 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.RegionStore;
 import org.pdtoolkit.storage.SnapshotStore;
@@ -46,6 +48,7 @@ final class FileStorage implements Storage {
     private final Fuse fuse = new Fuse();
     private final WatchedFiles watched = new WatchedFiles();
     private final FileSystemOps fs;
+    private final FileOptions options;
     private final FileSnapshotStore snapshots;
     private final RegionFiles regions;
     private FileOrderedStore ordered;
@@ -63,6 +66,7 @@ final class FileStorage implements Storage {
             Function<WatchedFiles, FileSystemOps> fileSystem,
             FileOptions options) {
         this.directory = directory;
+        this.options = options;
         fs = fileSystem.apply(watched);
         // The loss of a received snapshot is harmless, so nothing verifies these files.
         snapshots =
@@ -93,7 +97,7 @@ final class FileStorage implements Storage {
                 new FileStorage(DataDirectory.openUnchanged(path, FORMATS), fs, options);
         boolean ready = false;
         try {
-            storage.whileOpening(() -> storage.load(options));
+            storage.whileOpening(storage::load);
             ready = true;
             return storage;
         } finally {
@@ -103,7 +107,7 @@ final class FileStorage implements Storage {
         }
     }
 
-    private void load(FileOptions options) throws IOException {
+    private void load() throws IOException {
         // The first new file in a directory may be created long after the start.
         for (String name : List.of(LOG, STATE, SNAPSHOTS)) {
             FileAccess.requireWritableDirectory(path(name));
@@ -147,6 +151,17 @@ final class FileStorage implements Storage {
     @Override
     public List<Path> filesOfLog() {
         return files(LOG, LogSegments.SUFFIX);
+    }
+
+    @Override
+    public Optional<LogStore> logBeforeDamage() {
+        try {
+            LogSegments segments = new LogSegments(fs, path(LOG), options);
+            return Optional.of(
+                    FileLogStore.openUntilDamage(segments, ordered.applied().index(), fuse));
+        } catch (IOException e) {
+            throw fuse.fail("read", path(LOG), e);
+        }
     }
 
     @Override

@@ -143,6 +143,14 @@ final class LogReplay {
         index.dropThrough(baseIndex);
     }
 
+    /** Ends a replay that may lack a compaction: the log starts at the first replayed entry. */
+    void finishEarly() {
+        if (baseIndex != index.first() - 1) {
+            baseIndex = index.first() - 1;
+            baseTerm = 0;
+        }
+    }
+
     /**
      * Checks that no entries are missing. Called after all segments have been replayed.
      *

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.pdtoolkit.storage.LogRecord;
+import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
@@ -34,7 +35,7 @@ final class LogSegments {
 
     private FrameFile active;
 
-    private LogSegments(FileSystemOps fs, Path directory, FileOptions options) {
+    LogSegments(FileSystemOps fs, Path directory, FileOptions options) {
         this.fs = fs;
         this.directory = directory;
         this.options = options;
@@ -93,6 +94,43 @@ final class LogSegments {
             }
         }
         return segments;
+    }
+
+    /**
+     * Replays a corrupt log up to its first damage after {@code applied}, and changes no file.
+     * Earlier damage only skips the rest of its segment. No segment becomes active.
+     */
+    LogReplay replayUntilDamage(long applied) throws IOException {
+        LogReplay replay = new LogReplay(0);
+        long previous = 0;
+        boolean damaged = false;
+        for (long number : FileNames.numbers(fs, directory, SUFFIX, NAME_DIGITS)) {
+            if (number < 1 || number > Integer.MAX_VALUE) {
+                continue;
+            }
+            if (damaged || number != previous + 1) {
+                if (replay.index().last() > applied) {
+                    break;
+                }
+                replay = new LogReplay(0);
+            }
+            damaged = !replaysWhole((int) number, replay);
+            previous = number;
+        }
+        replay.finishEarly();
+        return replay;
+    }
+
+    private boolean replaysWhole(int number, LogReplay replay) throws IOException {
+        Path path = path(number);
+        try (FileSystemOps.Handle handle = fs.openForRead(path)) {
+            FileHeader header = FileHeader.read(handle, path, FileHeader.Kind.LOG, number);
+            salts.put(number, header.salt());
+            replay.segment(path, header);
+            return !new FrameScanner(handle, path, header).scan(replay::frame).torn();
+        } catch (StorageException.Corrupt e) {
+            return false;
+        }
     }
 
     /** Removes the leftovers of a crash, and makes the replayed frames durable. */
@@ -213,7 +251,8 @@ final class LogSegments {
         LogRecord read(long index, int number, long offset, int length) throws IOException {
             if (window == null || segment != number) {
                 close();
-                handle = number == active.header().number() ? null : fs.openForRead(path(number));
+                boolean isActive = active != null && number == active.header().number();
+                handle = isActive ? null : fs.openForRead(path(number));
                 FileSystemOps.Handle file = handle == null ? active.handle() : handle;
                 window = new FileWindow(file, (int) Math.min(READ_CHUNK, file.size()));
                 segment = number;

@@ -88,6 +88,9 @@ final class BlockFile implements AutoCloseable {
     private long durableLength;
     private volatile long fileBytes;
 
+    /** Whether the file is corrupt, and was opened only to read what remains. */
+    private boolean salvaging;
+
     private BlockFile(Path path, long journalBytes, Opener opener) {
         this.path = path;
         this.journalBytes = journalBytes;
@@ -110,7 +113,7 @@ final class BlockFile implements AutoCloseable {
      * @throws StorageException.Incompatible if the format version is not supported
      */
     static BlockFile open(Path path, long journalBytes, Opener opener) throws IOException {
-        BlockFile file = openUnchanged(path, journalBytes, opener);
+        BlockFile file = openUnchanged(path, journalBytes, opener, false);
         file.createIfMissing();
         return file;
     }
@@ -118,12 +121,15 @@ final class BlockFile implements AutoCloseable {
     /**
      * Like {@link #open}, but takes a missing file for an empty one. Call {@link #createIfMissing}
      * before {@link #force}.
+     *
+     * @param untilDamage whether to end the replay of a corrupt journal early, for reading only
      */
-    static BlockFile openUnchanged(Path path, long journalBytes, Opener opener) throws IOException {
+    static BlockFile openUnchanged(Path path, long journalBytes, Opener opener, boolean untilDamage)
+            throws IOException {
         BlockFile file = new BlockFile(path, journalBytes, opener);
         Path journalPath = journalOf(path);
         if (Files.exists(path)) {
-            file.load();
+            file.load(untilDamage);
         } else if (Files.exists(journalPath) && Files.size(journalPath) != 0) {
             throw Fuse.corrupt(
                     path,
@@ -142,12 +148,13 @@ final class BlockFile implements AutoCloseable {
         if (channel == null) {
             create(path, journalOf(path), opener);
             long unsaved = length;
-            load();
+            load(false);
             length = unsaved;
         }
     }
 
-    private void load() throws IOException {
+    private void load(boolean untilDamage) throws IOException {
+        salvaging = untilDamage;
         Path journalPath = journalOf(path);
         FileChannel journalChannel = null;
         boolean ready = false;
@@ -160,7 +167,10 @@ final class BlockFile implements AutoCloseable {
             }
             journalChannel =
                     opener.open(journalPath, StandardOpenOption.READ, StandardOpenOption.WRITE);
-            JournalScan.Result found = JournalScan.scan(journalPath, journalChannel, salt);
+            JournalScan.Result found =
+                    untilDamage
+                            ? JournalScan.scanUntilDamage(journalPath, journalChannel, salt)
+                            : JournalScan.scan(journalPath, journalChannel, salt);
             journal = new Journal(journalPath, journalChannel, salt, journalBytes, found);
             replayJournal(found);
             if (!found.batches().isEmpty()) {
@@ -353,6 +363,23 @@ final class BlockFile implements AutoCloseable {
             }
         }
         return target.rewind();
+    }
+
+    /**
+     * Reads a header or footer of MVStore, which checks those of the recent chunks when it opens. A
+     * salvage accepts one from a damaged block, because it holds no data.
+     */
+    ByteBuffer readFrame(long position, int bytes) throws IOException {
+        try {
+            return read(position, bytes);
+        } catch (StorageException.Corrupt e) {
+            if (!salvaging || position % BLOCK + bytes > BLOCK) {
+                throw e;
+            }
+            ByteBuffer raw = ByteBuffer.allocate(bytes);
+            readFully(channel, raw, offsetOf(position / BLOCK) + position % BLOCK);
+            return raw.rewind();
+        }
     }
 
     private byte[] inMemoryBlock(long number) {

@@ -242,7 +242,8 @@ final class BlockStore extends RandomAccessStore {
     @Override
     public ByteBuffer readFully(SFChunk chunk, long position, int bytes) {
         try {
-            ByteBuffer content = file.read(position, bytes);
+            ByteBuffer content =
+                    chunk == null ? file.readFrame(position, bytes) : file.read(position, bytes);
             readCount.incrementAndGet();
             readBytes.addAndGet(bytes);
             return content;

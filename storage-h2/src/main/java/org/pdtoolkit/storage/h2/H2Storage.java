@@ -3,6 +3,7 @@ package org.pdtoolkit.storage.h2;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.pdtoolkit.storage.LogStore;
 import org.pdtoolkit.storage.OrderedStore;
@@ -130,6 +131,15 @@ final class H2Storage implements Storage {
     @Override
     public List<Path> filesOfLog() {
         return List.of(path(LOG), BlockFile.journalOf(path(LOG)));
+    }
+
+    @Override
+    public Optional<LogStore> logBeforeDamage() {
+        try {
+            return Optional.of(H2LogStore.open(path(LOG), context.forSalvage(), CACHE_UNIT));
+        } catch (StorageException.Corrupt e) {
+            return Optional.empty();
+        }
     }
 
     @Override

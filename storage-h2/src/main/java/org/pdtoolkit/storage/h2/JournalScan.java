@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.Fuse;
 
 /**
@@ -56,9 +57,25 @@ final class JournalScan {
     }
 
     static Result scan(Path path, FileChannel channel, long salt) throws IOException {
+        return read(path, channel, salt).run();
+    }
+
+    /**
+     * Like {@link #scan}, but returns the batches before any corruption. Nothing may be appended.
+     */
+    static Result scanUntilDamage(Path path, FileChannel channel, long salt) throws IOException {
+        JournalScan scan = read(path, channel, salt);
+        try {
+            return scan.run();
+        } catch (StorageException.Corrupt e) {
+            return new Result(scan.batches, scan.round, scan.lastNumber, 0, true);
+        }
+    }
+
+    private static JournalScan read(Path path, FileChannel channel, long salt) throws IOException {
         byte[] bytes = new byte[Math.toIntExact(channel.size())];
         BlockFile.readFully(channel, ByteBuffer.wrap(bytes), 0);
-        return new JournalScan(path, salt, bytes).run();
+        return new JournalScan(path, salt, bytes);
     }
 
     private Result run() {

@@ -11,15 +11,26 @@ import org.pdtoolkit.storage.support.Fuse;
  *
  * @param opener the function that opens files; tests replace it to inject faults
  * @param files the block files that were opened
+ * @param untilDamage see {@link BlockFile#openUnchanged}
  */
-record StoreContext(H2Options options, BlockFile.Opener opener, Fuse fuse, List<BlockFile> files) {
+record StoreContext(
+        H2Options options,
+        BlockFile.Opener opener,
+        Fuse fuse,
+        List<BlockFile> files,
+        boolean untilDamage) {
     StoreContext(H2Options options, BlockFile.Opener opener, Fuse fuse) {
-        this(options, opener, fuse, new ArrayList<>());
+        this(options, opener, fuse, new ArrayList<>(), false);
+    }
+
+    /** Returns a context for reading corrupt files. Its failures do not affect the other stores. */
+    StoreContext forSalvage() {
+        return new StoreContext(options, opener, new Fuse(), files, true);
     }
 
     /** Opens a block file, and writes nothing. */
     BlockFile open(Path path) throws IOException {
-        BlockFile file = BlockFile.openUnchanged(path, options.journalBytes(), opener);
+        BlockFile file = BlockFile.openUnchanged(path, options.journalBytes(), opener, untilDamage);
         files.add(file);
         return file;
     }

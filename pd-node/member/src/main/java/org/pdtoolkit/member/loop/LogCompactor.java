@@ -32,6 +32,9 @@ public final class LogCompactor {
     /** Bytes to read or to defragment in one step. */
     private static final int STEP_BYTES = 1 << 20;
 
+    /** Bounds the writes that the loss of the whole log costs after a crash. */
+    private static final long SYNC_NANOS = 30_000_000_000L;
+
     private final NodeContext context;
     private final OrderedStore store;
     private final RaftLog log;
@@ -41,6 +44,8 @@ public final class LogCompactor {
 
     /** The applied index at the last compaction. */
     private long cutAtIndex;
+
+private long syncedNanos;
 
     /**
      * Reads the applied entries of the log, to learn their size.
@@ -54,6 +59,7 @@ public final class LogCompactor {
             Predicate<Runnable> consensus,
             LongSupplier quotaBytes) {
         this.context = context;
+syncedNanos = context.now();
         this.store = store;
         this.log = log;
         this.consensus = consensus;
@@ -91,14 +97,16 @@ public final class LogCompactor {
         sizes.removeThrough(Long.MAX_VALUE);
     }
 
-    /** Syncs the store and compacts the log, if the log has too many entries or bytes. */
+    /** Syncs the store and compacts the log, if the log has too many entries or bytes. Otherwise syncs the store every 30 s. */
     void compactIfDue(long appliedIndex) {
         if (appliedIndex - cutAtIndex < context.options().snapshotCount()
                 && (sizes.bytes() <= BYTES_MIN || sizes.bytes() <= bytesMax())) {
-            return;
-        }
+if (context.now() - syncedNanos >= SYNC_NANOS) {
+    sync();
+}
+return; }
         long started = context.now();
-        store.sync();
+sync();
         context.timings().snapshots().record(context.now() - started);
         cutAtIndex = appliedIndex;
         long durable = store.durableIndex();
@@ -109,6 +117,11 @@ public final class LogCompactor {
         if (index > 0) {
             compact(index);
         }
+    }
+
+    private void sync() {
+        store.sync();
+        syncedNanos = context.now();
     }
 
     /**

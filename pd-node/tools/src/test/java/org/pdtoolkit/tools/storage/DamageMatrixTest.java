@@ -241,7 +241,7 @@ class DamageMatrixTest {
         return contents;
     }
 
-    private static void copy(Path from, Path to, String prefix) throws IOException {
+    static void copy(Path from, Path to, String prefix) throws IOException {
         for (Map.Entry<String, Bytes> file : contents(from).entrySet()) {
             if (file.getKey().startsWith(prefix)) {
                 Files.createDirectories(to.resolve(file.getKey()).getParent());

@@ -53,7 +53,7 @@ class LostLogTest {
         return member;
     }
 
-    private static List<Path> logFiles(Path data, String backend) {
+    static List<Path> logFiles(Path data, String backend) {
         try (Storage storage = StorageChoice.of(backend).openUnchanged(data)) {
             return storage.filesOfLog();
         }
@@ -158,7 +158,7 @@ class LostLogTest {
         }
     }
 
-    private static SoleMember startForcedIfRefused(Path data, String backend) throws IOException {
+    static SoleMember startForcedIfRefused(Path data, String backend) throws IOException {
         try {
             return start(data, backend, false);
         } catch (StorageException.Corrupt | NodeStartException refused) {

@@ -124,6 +124,10 @@ final class SoleMember implements AutoCloseable {
         await("further checks of the files", () -> checks.get() >= target);
     }
 
+    void skipSeconds(int seconds) {
+        skippedNanos.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
+    }
+
     static Bytes key(int number) {
         return Bytes.utf8("/app/" + number);
     }
