@@ -171,7 +171,7 @@ public final class NodeRuntime implements AutoCloseable {
                         corruption,
                         history,
                         new LogCompactor(
-                                context, ordered, log, this::offerToConsensus, this::quota));
+                                context, ordered, log, state, this::offerToConsensus, this::quota));
         inherited =
                 new InheritedPromise(
                         context, options.dataDir(), self.memberId(), state, membership);

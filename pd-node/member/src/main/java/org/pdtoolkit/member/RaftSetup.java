@@ -7,6 +7,7 @@ import org.pdtoolkit.member.group.MemberCodec;
 import org.pdtoolkit.member.group.Membership;
 import org.pdtoolkit.member.loop.FastFailover;
 import org.pdtoolkit.member.loop.NodeContext;
+import org.pdtoolkit.member.peer.PeerTransport;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.raft.Peer;
 import org.pdtoolkit.raft.RaftConfig;
@@ -27,6 +28,8 @@ final class RaftSetup {
                         .preVote(numbers.preVote())
                         .checkQuorum(true)
                         .commitByVote(true)
+                        .emptyRepeatedProbes(true)
+                        .maxInflightBytes(PeerTransport.SEND_BUFFER_BYTES / 2)
                         .turnTicks(Math.min(FastFailover.TURN_TICKS, numbers.electionTicks()))
                         .maxUncommittedBytes(UNCOMMITTED_BYTES_MAX)
                         .applied(applied)

@@ -369,13 +369,41 @@ final class LeaderRole {
 
     private void handleHeartbeatResponse(Message message, Progress progress) {
         progress.setRecentActive(true);
-        progress.resumeAppends();
-        // Send an append to a follower that is behind, in case earlier appends were lost. If the
-        // inflight window is full, an empty append is sent.
-        if (progress.match() < raft.log().lastIndex() || progress.state() == ProgressState.PROBE) {
-            sendAppend(message.from(), progress, true);
+        if (!repeatProbe(message.from(), progress)) {
+            progress.resumeAppends();
+            // Send an append to a follower that is behind, in case earlier appends were lost. If
+            // the
+            // inflight window is full, an empty append is sent.
+            if (progress.match() < raft.log().lastIndex()
+                    || progress.state() == ProgressState.PROBE) {
+                sendAppend(message.from(), progress, true);
+            }
         }
         raft.reads().acknowledged(message, progress);
+    }
+
+    /**
+     * Repeats an unanswered probe without entries, and leaves appends paused. The response to
+     * either probe resumes them. Returns false if an ordinary append or a snapshot is due instead.
+     */
+    private boolean repeatProbe(long to, Progress progress) {
+        if (!raft.config().emptyRepeatedProbes()
+                || progress.state() != ProgressState.PROBE
+                || !progress.isPaused()) {
+            return false;
+        }
+        long previous = progress.next() - 1;
+        long previousTerm = raft.log().term(previous);
+        if (previousTerm == RaftLog.UNKNOWN_TERM) {
+            return false;
+        }
+        raft.send(
+                Message.builder(MessageType.APP)
+                        .to(to)
+                        .index(previous)
+                        .logTerm(previousTerm)
+                        .commit(raft.log().committed()));
+        return true;
     }
 
     private void snapshotReported(Message message, Progress progress) {

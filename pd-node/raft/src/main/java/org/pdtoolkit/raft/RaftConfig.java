@@ -30,6 +30,8 @@ import java.util.Objects;
  *     advance} is then not used
  * @param commitByVote whether vote rejections carry the commit index, as in raft-rs. Without it,
  *     nodes that missed the commit of a membership change may be unable to elect a leader
+ * @param emptyRepeatedProbes whether a probe is repeated without its entries. On a slow link,
+ *     heartbeats overtake the first probe, and each response would queue another copy
  * @param turnTicks if positive, voters that lose their leader campaign in id order, this many ticks
  *     apart, to avoid split votes; 0 uses random timeouts
  * @param random source of the randomized election timeouts
@@ -54,6 +56,7 @@ public record RaftConfig(
         boolean stepDownOnRemoval,
         boolean asyncStorageWrites,
         boolean commitByVote,
+        boolean emptyRepeatedProbes,
         int turnTicks,
         RandomSource random,
         boolean verify) {
@@ -138,6 +141,7 @@ public record RaftConfig(
         private boolean stepDownOnRemoval;
         private boolean asyncStorageWrites;
         private boolean commitByVote;
+        private boolean emptyRepeatedProbes;
         private int turnTicks;
         private RandomSource random;
         private boolean verify;
@@ -228,6 +232,11 @@ public record RaftConfig(
             return this;
         }
 
+        public Builder emptyRepeatedProbes(boolean value) {
+            emptyRepeatedProbes = value;
+            return this;
+        }
+
         public Builder turnTicks(int value) {
             turnTicks = value;
             return this;
@@ -269,6 +278,7 @@ public record RaftConfig(
                     stepDownOnRemoval,
                     asyncStorageWrites,
                     commitByVote,
+                    emptyRepeatedProbes,
                     turnTicks,
                     random,
                     verify);

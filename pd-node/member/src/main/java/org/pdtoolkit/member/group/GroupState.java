@@ -39,6 +39,7 @@ public final class GroupState {
     private final Set<Long> peersWithRegions = ConcurrentHashMap.newKeySet();
     private volatile BooleanSupplier holdsRegions = () -> true;
     private volatile Supplier<List<Member>> successors = List::of;
+    private volatile long catchUpIndex = Long.MAX_VALUE;
     private volatile long retainedLease;
     private volatile long leaderChanges;
     private volatile String storageDamage;
@@ -211,6 +212,18 @@ public final class GroupState {
 
     public void caughtUpPeers(Set<Long> caughtUp) {
         caughtUpPeers = caughtUp;
+    }
+
+    /**
+     * Returns the index after which a follower with a new snapshot needs this leader's log, or
+     * {@link Long#MAX_VALUE}.
+     */
+    public long catchUpIndex() {
+        return softState.role() == Role.LEADER ? catchUpIndex : Long.MAX_VALUE;
+    }
+
+    public void catchUpIndex(long index) {
+        catchUpIndex = index;
     }
 
     /** Returns whether this member has the leader's regions. True without a PD service. */

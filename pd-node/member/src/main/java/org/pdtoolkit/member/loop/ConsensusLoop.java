@@ -337,7 +337,7 @@ public final class ConsensusLoop implements Worker {
             if (state.leadingTerm() == raft.term()) {
                 openFence(); // A rejected removal of this member leaves the fence closed.
             }
-            followers.publishActivity();
+            followers.publishActivity(log.firstIndex() - 1);
             long now = context.now();
             if (state.diskDeadlineNanos() - now < options.diskFenceNanos() / 2) {
                 persist(HardState.EMPTY, List.of(), true);

@@ -22,6 +22,7 @@ final class FollowerProgress {
     private final NodeContext context;
     private final RaftNode raft;
     private final GroupState state;
+    private final CatchUps catchUps = new CatchUps();
     private final Map<Long, Long> lastActive = new HashMap<>();
 
     /** When each peer last reported that it must not get the leadership. */
@@ -64,8 +65,10 @@ final class FollowerProgress {
     /**
      * Publishes the peers that were active within the last election timeout. Keeps its own
      * timestamps, because the Raft core resets its recentActive flags at every quorum check.
+     *
+     * @param compacted the index of the last compacted entry
      */
-    void publishActivity() {
+    void publishActivity(long compacted) {
         long now = context.now();
         long timeout = context.options().electionTimeoutMillis() * 1_000_000L;
         if (markedTerm != raft.term() || now - markedNanos > timeout) {
@@ -75,7 +78,9 @@ final class FollowerProgress {
             markedTerm = raft.term();
         }
         Set<Long> caughtUp = new HashSet<>();
-        for (Status.PeerProgress peer : raft.status().progress()) {
+        List<Status.PeerProgress> peers = raft.status().progress();
+        state.catchUpIndex(catchUps.update(peers, compacted, requiredIndex, now));
+        for (Status.PeerProgress peer : peers) {
             if (peer.match() >= requiredIndex) {
                 caughtUp.add(peer.id());
             }

@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.member.disk.RaftLog;
+import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.raft.Entry;
 import org.pdtoolkit.storage.OrderedStore;
 import org.pdtoolkit.storage.StorageException;
@@ -15,7 +16,7 @@ import org.pdtoolkit.storage.StorageException;
  *
  * <p>The log is compacted after {@code snapshot-count} entries, or when its applied entries exceed
  * {@link #bytesMax}. A compaction keeps {@code snapshot-catchup-entries} for slow followers, but at
- * most half of that size.
+ * most half of that size. It keeps more for {@link CatchUps}.
  *
  * <p>Create it before the consensus thread starts, and then call it only on the apply thread.
  */
@@ -38,6 +39,7 @@ public final class LogCompactor {
     private final NodeContext context;
     private final OrderedStore store;
     private final RaftLog log;
+    private final GroupState state;
     private final Predicate<Runnable> consensus;
     private final LongSupplier quotaBytes;
     private final LogSizes sizes = new LogSizes();
@@ -45,7 +47,10 @@ public final class LogCompactor {
     /** The applied index at the last compaction. */
     private long cutAtIndex;
 
-private long syncedNanos;
+    /** The bytes that the last compaction has kept beyond its target, for {@link CatchUps}. */
+    private long heldBytes;
+
+    private long syncedNanos;
 
     /**
      * Reads the applied entries of the log, to learn their size.
@@ -56,12 +61,14 @@ private long syncedNanos;
             NodeContext context,
             OrderedStore store,
             RaftLog log,
+            GroupState state,
             Predicate<Runnable> consensus,
             LongSupplier quotaBytes) {
         this.context = context;
-syncedNanos = context.now();
+        syncedNanos = context.now();
         this.store = store;
         this.log = log;
+        this.state = state;
         this.consensus = consensus;
         this.quotaBytes = quotaBytes;
         cutAtIndex = store.applied().index();
@@ -75,9 +82,9 @@ syncedNanos = context.now();
     }
 
     /**
-     * Returns the limit of the log's size. It grows with the store, because a follower needs the
-     * entries that are written while it receives a snapshot. It stays within a quarter of the
-     * quota, because its files may be twice as large as its entries.
+     * Returns the limit of the log's size. It grows with the store, as the cost of a snapshot does.
+     * It stays within a quarter of the quota, because its files may be twice as large as its
+     * entries.
      */
     static long bytesMax(long quotaBytes, long liveBytes) {
         return Math.max(BYTES_MIN, Math.min(quotaBytes / 4, Math.max(USUAL_BYTES, liveBytes / 2)));
@@ -97,16 +104,21 @@ syncedNanos = context.now();
         sizes.removeThrough(Long.MAX_VALUE);
     }
 
-    /** Syncs the store and compacts the log, if the log has too many entries or bytes. Otherwise syncs the store every 30 s. */
+    /**
+     * Syncs the store and compacts the log, if the log has too many entries or bytes. Otherwise
+     * syncs the store every 30 s.
+     */
     void compactIfDue(long appliedIndex) {
+        long bytes = sizes.bytes() - (state.catchUpIndex() == CatchUps.NONE ? 0 : heldBytes);
         if (appliedIndex - cutAtIndex < context.options().snapshotCount()
-                && (sizes.bytes() <= BYTES_MIN || sizes.bytes() <= bytesMax())) {
-if (context.now() - syncedNanos >= SYNC_NANOS) {
-    sync();
-}
-return; }
+                && (bytes <= BYTES_MIN || bytes <= bytesMax())) {
+            if (context.now() - syncedNanos >= SYNC_NANOS) {
+                sync();
+            }
+            return;
+        }
         long started = context.now();
-sync();
+        sync();
         context.timings().snapshots().record(context.now() - started);
         cutAtIndex = appliedIndex;
         long durable = store.durableIndex();
@@ -114,9 +126,18 @@ sync();
                 Math.max(
                         durable - context.options().catchUpEntries(),
                         Math.min(durable, sizes.indexLeaving(bytesMax() / 2)));
-        if (index > 0) {
-            compact(index);
+        long held = holdForCatchUps(index);
+        if (held > 0) {
+            compact(held);
         }
+        heldBytes = held < index ? Math.max(0, sizes.bytes() - bytesMax() / 2) : 0;
+    }
+
+    /** Lowers the index of a compaction, unless the entries cost more than another snapshot. */
+    private long holdForCatchUps(long index) {
+        long needed = state.catchUpIndex();
+        long limit = Math.max(bytesMax(), store.usage().liveBytes());
+        return needed < index && needed >= sizes.indexLeaving(limit) ? needed : index;
     }
 
     private void sync() {
@@ -143,7 +164,7 @@ sync();
      */
     void defragment(CompletableFuture<Void> done) {
         long kept = Math.max(DEFRAGMENTED_BYTES_MIN, store.usage().liveBytes() / 2);
-        long wanted = sizes.indexLeaving(kept);
+        long wanted = holdForCatchUps(sizes.indexLeaving(kept));
         if (wanted > 0) {
             store.sync();
         }

@@ -47,6 +47,9 @@ import org.pdtoolkit.raft.MessageType;
 
 /** Carries Raft messages between members over TCP. The handler is called on network threads. */
 public final class PeerTransport implements PeerNetwork {
+    /** A stream with this many unsent bytes drops messages, so Raft must keep fewer in flight. */
+    public static final int SEND_BUFFER_BYTES = 16 << 20;
+
     private static final Logger LOG = LogManager.getLogger(PeerTransport.class);
     private static final int CONNECTIONS_MAX = OpenFiles.PROCESS.peerConnections();
     private static final int STOP_SECONDS = 2;
@@ -156,7 +159,7 @@ public final class PeerTransport implements PeerNetwork {
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 1_000)
                         .option(
                                 ChannelOption.WRITE_BUFFER_WATER_MARK,
-                                new WriteBufferWaterMark(8 << 20, 16 << 20));
+                                new WriteBufferWaterMark(SEND_BUFFER_BYTES / 2, SEND_BUFFER_BYTES));
         this.dialler =
                 new PeerLink.Dialler(
                         group, template, this.names, tls, timeouts.silenceMillis(), traffic);
@@ -360,12 +363,14 @@ public final class PeerTransport implements PeerNetwork {
         if (message.type() == MessageType.HEARTBEAT) {
             traffic.onHeartbeat(message.to(), message.term());
         }
-        boolean bulk = !message.entries().isEmpty();
-        boolean sent = (bulk ? peer.bulk() : peer.control()).send(message);
+        // An empty append that overtook the entries would be rejected, and all be sent again.
+        boolean append = message.type() == MessageType.APP;
+        boolean hasEntries = !message.entries().isEmpty();
+        boolean sent = (append || hasEntries ? peer.bulk() : peer.control()).send(message);
         if (!sent) {
             traffic.add(message.to(), Count.SEND_FAILURES, 1);
         }
-        if (!sent && message.type() == MessageType.APP) {
+        if (!sent && append && hasEntries) {
             handler.onUnreachable(message.to());
         }
     }

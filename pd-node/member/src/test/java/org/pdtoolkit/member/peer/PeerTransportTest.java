@@ -149,6 +149,27 @@ class PeerTransportTest {
     }
 
     @Test
+    void anEmptyAppendDoesNotOvertakeEntries() throws Exception {
+        Entry entry = new Entry(1, 2, EntryType.NORMAL, new byte[4 << 20]);
+        try (TestPeer one = member(1);
+                TestPeer two = member(2)) {
+            one.connect(two);
+            one.sendUntilReceived(append(1, 2, 0), two);
+            one.sendUntilReceived(heartbeat(1, 2, 0), two);
+            one.transport.send(
+                    List.of(
+                            append(1, 2, 1).toBuilder().entries(List.of(entry)).build(),
+                            append(1, 2, 2).toBuilder().entries(List.of()).build()));
+            one.transport.flush();
+            long first = 0;
+            while (first == 0) {
+                first = TestPeer.next(two.messages).index();
+            }
+            assertEquals(1, first);
+        }
+    }
+
+    @Test
     void heartbeatsDoNotWaitBehindEntries() throws Exception {
         byte[] large = new byte[4 << 20];
         new SplittableRandom(1).nextBytes(large);

@@ -61,6 +61,9 @@ final class Network {
      */
     boolean routesByUrl;
 
+    /** The limited links, by the member that they lead to. */
+    final Map<Node, SlowLink> slowLinks = new LinkedHashMap<>();
+
     double loss;
     double repeat;
     double late;
@@ -395,8 +398,9 @@ final class Network {
             String what = message.type().toString();
             int promiseMillis = self.handler.promiseMillis();
             HistoryStamp stamp = handler.stamp();
+            SlowLink slow = message.type() == MessageType.APP ? slowLinks.get(to) : null;
             world.at(
-                    delay(),
+                    slow == null ? delay() : slow.append(message),
                     what,
                     () -> {
                         world.trace(message.index() * 31 + message.term());
@@ -449,8 +453,9 @@ final class Network {
                 }
             }
             int kept = world.chance(loss) ? (int) world.between(0, pieces.size() + 1) : -1;
+            SlowLink slow = slowLinks.get(to);
             world.at(
-                    delay() * 4,
+                    slow == null ? delay() * 4 : slow.snapshot(pieces),
                     "snapshot content",
                     () ->
                             to.enter(
