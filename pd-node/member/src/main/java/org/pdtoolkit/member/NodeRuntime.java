@@ -1,5 +1,6 @@
 package org.pdtoolkit.member;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -126,7 +127,7 @@ public final class NodeRuntime implements AutoCloseable {
     private Runnable watchesEnd = () -> {};
     private Runnable corruptionEnd = () -> {};
     private Runnable guardEnd = () -> {};
-    private volatile Runnable damageListener = () -> {};
+    private final List<Runnable> damageListeners = new CopyOnWriteArrayList<>();
 
     private NodeRuntime(
             NodeOptions options,
@@ -393,9 +394,9 @@ public final class NodeRuntime implements AutoCloseable {
         guard.onFatal(failure);
     }
 
-    /** Sets the listener that runs when damaged storage makes this member leave the cluster. */
+    /** Adds a listener that runs when damaged storage makes this member leave the cluster. */
     public void onStorageDamage(Runnable listener) {
-        damageListener = listener;
+        damageListeners.add(listener);
     }
 
     /** Returns the membership API. */
@@ -646,7 +647,7 @@ public final class NodeRuntime implements AutoCloseable {
 
     /** Leaves like a process that exits, so that the peers elect another leader at once. */
     private void leaveCluster() {
-        damageListener.run();
+        damageListeners.forEach(Runnable::run);
         stopConsensus();
         transport.close();
     }

@@ -30,7 +30,8 @@ import org.pdtoolkit.server.observe.ClientMemoryMetrics;
  * The client port with all gRPC services and HTTP endpoints, and the optional ports for HTTP and
  * for metrics.
  */
-record ClientListeners(NodePorts ports, LocalServices local, Optional<PdServices> pd)
+record ClientListeners(
+        NodePorts ports, LocalServices local, Optional<PdServices> pd, ClientEviction eviction)
         implements AutoCloseable {
 
     /** Binds the ports, unless they are bound, and starts serving. */
@@ -55,6 +56,9 @@ record ClientListeners(NodePorts ports, LocalServices local, Optional<PdServices
         // The last interceptor runs first, so roles are checked before a call is forwarded.
         List<ServerInterceptor> guards = new ArrayList<>();
         pd.ifPresent(joined -> guards.add(joined.proxyForwarding()));
+        ClientEviction eviction = new ClientEviction(node, ports);
+        node.runtime().onStorageDamage(eviction::start);
+        guards.add(eviction);
         guards.addAll(wiring.collect(Wiring::guards));
         services.replaceAll(service -> () -> ServerInterceptors.intercept(service, guards));
         ClientMemoryMetrics.register(node.metrics());
@@ -85,7 +89,7 @@ record ClientListeners(NodePorts ports, LocalServices local, Optional<PdServices
                         .tracedBy(calls, new ByteCount(calls::received, calls::sent))
                         .withFastPath(config.unaryFastPath() ? fastPath() : UnaryFastPath.NONE);
         ports.serve(content, http, node.runtime().ready());
-        return new ClientListeners(ports, local, pd);
+        return new ClientListeners(ports, local, pd, eviction);
     }
 
     private static HttpHandler gateway(NodeConfig config, LocalServices local) {
@@ -133,6 +137,7 @@ record ClientListeners(NodePorts ports, LocalServices local, Optional<PdServices
 
     @Override
     public void close() {
+        eviction.close();
         ports.close();
         local.close();
         pd.ifPresent(PdServices::close);

@@ -100,6 +100,12 @@ final class NodePorts implements AutoCloseable {
         metrics.forEach(port -> port.serve(PortServices.of(List.of(), api.monitoring()), now));
     }
 
+    /** See {@link ClientPort#refuseGrpc}. Do not call during {@link #close}. */
+    void refuseGrpc(boolean refuse) {
+        clients.forEach(port -> port.refuseGrpc(refuse));
+        http.forEach(port -> port.refuseGrpc(refuse));
+    }
+
     private Keepalive keepalive() {
         return new Keepalive(
                 config.find(EtcdKeys.GRPC_KEEPALIVE_MIN_TIME).orElseThrow(),

@@ -5,8 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.BlockingClientCall;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,9 +19,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.net.member.Destination;
+import org.pdtoolkit.net.member.MemberConnections;
+import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.tools.storage.Tool;
@@ -25,6 +35,10 @@ import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
+import org.pdtoolkit.wire.etcdserverpb.WatchCreateRequest;
+import org.pdtoolkit.wire.etcdserverpb.WatchGrpc;
+import org.pdtoolkit.wire.etcdserverpb.WatchRequest;
+import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 
 /** Tests that a leader which reads a damaged block leaves the cluster to the others. */
 @Tag("slow")
@@ -65,11 +79,8 @@ class DamagedLeaderTest {
 
             RangeRequest all =
                     RangeRequest.newBuilder().setKey(key(3)).setSerializable(true).build();
-            assertThrows(
-                    StatusRuntimeException.class,
-                    () -> cluster.call(leader, to -> KVGrpc.newBlockingStub(to).range(all)));
+            readAndAwaitEviction(cluster.config(leader).clientUrls().get(0), all);
 
-            assertEquals(0, leaderOf(cluster, leader));
             for (String path : new String[] {"/health", "/readyz?verbose"}) {
                 HttpResponse<String> health =
                         TestHttp.plain().get(cluster.config(leader).clientUrls().get(0) + path);
@@ -91,11 +102,66 @@ class DamagedLeaderTest {
             assertEquals(
                     1, cluster.call(other, to -> KVGrpc.newBlockingStub(to).range(all)).getCount());
 
+            // Without a quorum of the others, the member may have the only copy.
+            cluster.stop(other);
+            awaitGrpc(cluster.config(leader).clientUrls().get(0), true);
+            assertEquals(0, leaderOf(cluster, leader));
+            cluster.start(other);
+            awaitGrpc(cluster.config(leader).clientUrls().get(0), false);
+
             cluster.stop(leader);
             Tool.Result repair = cluster.repair(leader);
             assertEquals(0, repair.code(), repair.err());
             cluster.assertRejoins(leader, leaderId, false, key(3).toStringUtf8());
         }
+    }
+
+    /** Reads the damaged block, and checks that old and new watches end. */
+    private static void readAndAwaitEviction(URI url, RangeRequest damaged) throws Exception {
+        try (MemberConnections channels =
+                MemberDialer.ofClient(Optional.empty()).connections("test")) {
+            Channel channel = channels.to(Destination.at(url.toString()));
+            BlockingClientCall<WatchRequest, WatchResponse> watch =
+                    WatchGrpc.newBlockingV2Stub(channel).watch();
+            watch.write(
+                    WatchRequest.newBuilder()
+                            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key(0)))
+                            .build());
+            assertTrue(watch.read().getCreated());
+            assertThrows(
+                    StatusRuntimeException.class,
+                    () -> KVGrpc.newBlockingStub(channel).range(damaged));
+            assertEquals(
+                    Status.Code.UNAVAILABLE,
+                    assertThrows(
+                                    StatusException.class,
+                                    () -> watch.read(Await.SECONDS, TimeUnit.SECONDS))
+                            .getStatus()
+                            .getCode());
+        }
+        awaitGrpc(url, false);
+        String gateway =
+                TestHttp.plain()
+                        .outcome(
+                                "POST",
+                                url + "/v3/watch",
+                                "{\"create_request\":{\"key\":\"YQ==\"}}");
+        assertTrue(gateway.contains("use another member"), gateway);
+    }
+
+    private static void awaitGrpc(URI url, boolean accepted) {
+        Await.until(
+                "gRPC connections accepted: " + accepted,
+                () -> {
+                    try (MemberConnections channels =
+                            MemberDialer.ofClient(Optional.empty()).connections("test")) {
+                        MaintenanceGrpc.newBlockingStub(channels.to(Destination.at(url.toString())))
+                                .status(StatusRequest.getDefaultInstance());
+                        return accepted;
+                    } catch (StatusRuntimeException refused) {
+                        return !accepted;
+                    }
+                });
     }
 
     private static ByteString key(int number) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
@@ -57,6 +58,7 @@ public final class ClientPort implements AutoCloseable {
     private final EventLoops loops;
     private final PortLimits limits;
     private final ChannelGroup open;
+    private final AtomicBoolean refusesGrpc;
     private final CompletableFuture<PortHandlers> handlers;
 
     private ClientPort(Server server, EventLoops loops, ConnectionSetup setup) {
@@ -64,6 +66,7 @@ public final class ClientPort implements AutoCloseable {
         this.loops = loops;
         this.limits = setup.limits();
         this.open = setup.open();
+        this.refusesGrpc = setup.refusesGrpc();
         this.handlers = setup.gate();
     }
 
@@ -152,6 +155,7 @@ public final class ClientPort implements AutoCloseable {
                         limits,
                         content.traffic(),
                         open,
+                        new AtomicBoolean(),
                         new CompletableFuture<>());
         EventLoops loops = EventLoops.open(limits.ioThreads());
         Server server = build(listen, content, setup, loops);
@@ -249,6 +253,16 @@ public final class ClientPort implements AutoCloseable {
     /** Returns the number of open connections of all protocols. */
     public int openConnections() {
         return open.size();
+    }
+
+    /**
+     * Starts or stops refusing gRPC connections. Starting closes all connections, as a crash does;
+     * HTTP clients can connect again.
+     */
+    public void refuseGrpc(boolean refuse) {
+        if (!refusesGrpc.getAndSet(refuse) && refuse) {
+            open.forEach(ClientPort::closeAbruptly);
+        }
     }
 
     /** Stops listening, and sends GOAWAY to gRPC clients. Does not block. */

@@ -4,11 +4,13 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.ssl.SslContext;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The settings and state shared by all connections of a port.
  *
  * @param open the currently open connections
+ * @param refusesGrpc whether new gRPC connections are closed at once
  * @param gate completes when the port may start reading requests; until then connections are only
  *     accepted
  */
@@ -19,6 +21,7 @@ record ConnectionSetup(
         PortLimits limits,
         ServedProtocols traffic,
         ChannelGroup open,
+        AtomicBoolean refusesGrpc,
         CompletableFuture<PortHandlers> gate) {
     /** Returns the handlers. A connection reads nothing before the gate has completed. */
     PortHandlers handlers() {

@@ -128,6 +128,11 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
             }
         }
         if (in.readableBytes() >= PREFACE.length + FRAME_HEADER_BYTES) {
+            if (setup.refusesGrpc().get()) {
+                in.skipBytes(in.readableBytes());
+                ctx.close();
+                return;
+            }
             startGrpc.accept(ctx);
             // Removing this decoder passes its buffered bytes to the next handler.
             ctx.pipeline().remove(this);
