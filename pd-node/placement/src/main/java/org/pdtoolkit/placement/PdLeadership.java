@@ -27,11 +27,23 @@ public interface PdLeadership {
     }
 
     /**
-     * Returns this member while it leads, but still loads its regions. It then serves timestamps
-     * and ids, although {@link #serving} is false and {@link #leader} is empty.
+     * Returns this member while it leads, but still loads its regions. It then serves timestamps,
+     * ids, resource groups and MetaStorage, although {@link #serving} is false and {@link #leader}
+     * is empty.
      */
     default Optional<Member> loadingLeader() {
         return Optional.empty();
+    }
+
+    /** Returns whether this node may serve the calls that need no region. */
+    default boolean servingWithoutRegions() {
+        // In this order, because the load may end between the two checks.
+        return loadingLeader().isPresent() || serving();
+    }
+
+    /** Like {@link #promoted}, but also true while the leader loads its regions. */
+    default boolean promotedWithoutRegions() {
+        return loadingLeader().isPresent() || promoted();
     }
 
     /**

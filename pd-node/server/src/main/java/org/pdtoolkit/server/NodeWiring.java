@@ -50,6 +50,7 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
                         history,
                         placement,
                         cluster,
+                        new IdentityWiring(node, placement, cluster),
                         new SettingsWiring(node, placement, cluster),
                         new StoreWiring(node, placement, cluster),
                         regions,

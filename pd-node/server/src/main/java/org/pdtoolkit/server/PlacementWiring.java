@@ -17,7 +17,6 @@ import org.pdtoolkit.cluster.record.ServerRows;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.member.NodeRuntime;
-import org.pdtoolkit.member.peer.ForeignPeer;
 import org.pdtoolkit.member.peer.LogLimiter;
 import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -31,7 +30,6 @@ import org.pdtoolkit.pdapi.grpc.tso.AllocatorClient;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCalls;
 import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
 import org.pdtoolkit.pdapi.http.ElectionEndpoints;
-import org.pdtoolkit.pdapi.http.IdentityEndpoints;
 import org.pdtoolkit.pdapi.http.MemberClient;
 import org.pdtoolkit.pdapi.http.member.AllocatorEndpoints;
 import org.pdtoolkit.pdapi.http.member.MemberEndpoints;
@@ -228,26 +226,8 @@ final class PlacementWiring implements Wiring {
                         memberClient,
                         priorities::update),
                 new ElectionEndpoints(driver),
-                new IdentityEndpoints(node.runtime().consensus(), this::identity),
                 new PeerEndpoints(node.runtime().consensus(), node.runtime().members()),
                 new AllocatorEndpoints(driver));
-    }
-
-    private IdentityEndpoints.Identity identity() {
-        NodeRuntime runtime = node.runtime();
-        return new IdentityEndpoints.Identity(
-                node.config().name(),
-                runtime.raftClusterId(),
-                driver.clusterId() == 0 ? runtime.storedPdClusterId() : driver.clusterId(),
-                NodeAddresses.strings(node.config().advertisePeerUrls()),
-                NodeAddresses.strings(node.config().advertiseClientUrls()),
-                runtime.foreignPeers().stream().map(PlacementWiring::refused).toList(),
-                node.members().failures().entries());
-    }
-
-    private static IdentityEndpoints.RefusedPeer refused(ForeignPeer peer) {
-        return new IdentityEndpoints.RefusedPeer(
-                peer.id(), peer.urls(), peer.stamp().lineage().history(), peer.reason().describe());
     }
 
     /** Starts campaigning for the PD leadership. */

@@ -47,7 +47,9 @@ public record CallAdmission(
         try {
             checks.check(access, header);
         } catch (StatusRuntimeException | HeaderError refusal) {
-            Executor loop = loopToResumeOn().orElseThrow(() -> refusal);
+            Executor loop =
+                    loopToResumeOn(access == Access.LEADER_WITHOUT_REGIONS)
+                            .orElseThrow(() -> refusal);
             return confirmation
                     .get()
                     .thenComposeAsync(
@@ -60,13 +62,16 @@ public record CallAdmission(
         return handler.apply(request);
     }
 
-    /** Runs a call of a service without PD's headers, or refuses it with "not leader". */
+    /**
+     * Runs a call of a service without PD's headers, or refuses it with "not leader". The call must
+     * need no region.
+     */
     public void whenServing(StreamObserver<?> client, Runnable call) {
-        if (leadership.serving()) {
+        if (leadership.servingWithoutRegions()) {
             call.run();
             return;
         }
-        Optional<Executor> loop = loopToResumeOn();
+        Optional<Executor> loop = loopToResumeOn(true);
         if (loop.isEmpty()) {
             runOrRefuse(client, call);
             return;
@@ -83,7 +88,7 @@ public record CallAdmission(
     }
 
     private void runOrRefuse(StreamObserver<?> client, Runnable call) {
-        if (leadership.serving()) {
+        if (leadership.servingWithoutRegions()) {
             call.run();
         } else {
             client.onError(ErrorCatalogue.NOT_LEADER.status().asRuntimeException());
@@ -95,9 +100,13 @@ public record CallAdmission(
      * delay the heartbeats. A large request runs on a worker, and must not outlive its memory
      * permit.
      */
-    private Optional<Executor> loopToResumeOn() {
+    private Optional<Executor> loopToResumeOn(boolean withoutRegions) {
         return LoopTurn.currentLoop()
-                .filter(loop -> leadership.promoted())
+                .filter(
+                        loop ->
+                                withoutRegions
+                                        ? leadership.promotedWithoutRegions()
+                                        : leadership.promoted())
                 .map(Context.current()::fixedContextExecutor);
     }
 }

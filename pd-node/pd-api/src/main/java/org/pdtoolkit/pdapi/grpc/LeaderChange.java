@@ -156,6 +156,9 @@ public final class LeaderChange {
      * that has lost Raft leadership no longer serves requests.
      */
     private boolean hasLeader() {
+        if (leadership.loadingLeader().isPresent()) {
+            return true;
+        }
         Member leader = leadership.leader().orElse(null);
         Member ofRaft = leadership.raftLeader().orElse(null);
         return leader != null

@@ -130,10 +130,7 @@ public final class PdChecks {
             }
             case LEADER -> requireLeader(request);
             case LEADER_WITHOUT_REGIONS ->
-                    raise(
-                            refusal(
-                                    leadership.loadingLeader().isPresent() || leadership.serving(),
-                                    request.getClusterId()));
+                    raise(refusal(leadership.servingWithoutRegions(), request.getClusterId()));
             case BOOTSTRAPPED -> {
                 requireLeader(request);
                 requireBootstrapped();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.group.Consensus;
@@ -26,6 +27,7 @@ public final class IdentityEndpoints implements HttpEndpoints {
      *
      * @param clusterId PD's cluster id, or 0
      * @param peerUrls the configured peer URLs
+     * @param load empty once the stored regions are loaded
      */
     public record Identity(
             String name,
@@ -34,7 +36,11 @@ public final class IdentityEndpoints implements HttpEndpoints {
             List<String> peerUrls,
             List<String> clientUrls,
             List<RefusedPeer> refusedPeers,
-            List<FailingCalls.Entry> failingCalls) {}
+            List<FailingCalls.Entry> failingCalls,
+            Optional<RegionLoad> load) {}
+
+    /** The progress of loading the stored regions, and whether this member leads meanwhile. */
+    public record RegionLoad(int regions, boolean servesTimestamps) {}
 
     private final Consensus consensus;
     private final Supplier<Identity> identity;
@@ -71,6 +77,12 @@ public final class IdentityEndpoints implements HttpEndpoints {
         write(json, "client_urls", self.clientUrls());
         if (consensus.storageDamage().isPresent()) {
             json.writeStringField("storage_damage", consensus.storageDamage().get());
+        }
+        if (self.load().isPresent()) {
+            json.writeObjectFieldStart("loading");
+            json.writeNumberField("regions", self.load().get().regions());
+            json.writeBooleanField("serves_timestamps", self.load().get().servesTimestamps());
+            json.writeEndObject();
         }
         json.writeArrayFieldStart("refused_peers");
         for (RefusedPeer peer : self.refusedPeers()) {

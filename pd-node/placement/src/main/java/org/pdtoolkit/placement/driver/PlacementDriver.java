@@ -294,6 +294,11 @@ public final class PlacementDriver
         return servingTerm != null && !isBypassed();
     }
 
+    @Override
+    public boolean promotedWithoutRegions() {
+        return timestampTerm != null && !isBypassed();
+    }
+
     /** Stores the reason of a handover. Needs no "cluster" thread, which may be stuck. */
     public void noteStuckTransfer(long heir, String thread, long stalledMillis) {
         kv.putAndForget(

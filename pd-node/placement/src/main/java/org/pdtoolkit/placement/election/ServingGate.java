@@ -8,7 +8,8 @@ public interface ServingGate {
     void open(LeaderTerm term);
 
     /**
-     * Serves only timestamps and ids until {@link #open}, because the regions are still loading.
+     * Serves only the calls that need no region until {@link #open}, because the regions are still
+     * loading.
      */
     void openWithoutRegions(LeaderTerm term);
 

@@ -217,6 +217,14 @@ public record HistoryGroup(List<MemberReport> reports) {
                 .toList();
     }
 
+    /** Returns the load of the Raft leader's regions, unless it has ended. */
+    public Optional<MemberIdentity.RegionLoad> leaderLoad() {
+        return reports.stream()
+                .filter(report -> statusOf(report).role() == Role.LEADER)
+                .max(Comparator.comparingLong(report -> report.status().term()))
+                .flatMap(report -> report.identity().load());
+    }
+
     /** Returns the damage that has made running members leave the cluster, by member id. */
     public Map<String, String> storageDamage() {
         Map<String, String> damage = new TreeMap<>();

@@ -4,8 +4,10 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
@@ -16,6 +18,7 @@ import org.pdtoolkit.ctl.client.PdClient;
  * @param peerUrls the peer URLs in the member's configuration; empty if unknown
  * @param refusedPeers the peers whose connections the member has refused
  * @param storageDamage why the running member has left the cluster; empty if its storage is intact
+ * @param load empty unless the member reports that it loads its regions
  */
 public record MemberIdentity(
         String name,
@@ -25,7 +28,8 @@ public record MemberIdentity(
         History history,
         List<String> peerUrls,
         List<RefusedPeer> refusedPeers,
-        String storageDamage) {
+        String storageDamage,
+        Optional<RegionLoad> load) {
     public static final String PATH = "/pd/api/v1/admin/identity";
 
     /** Creates the identity of a member that reports no damage. */
@@ -37,7 +41,36 @@ public record MemberIdentity(
             History history,
             List<String> peerUrls,
             List<RefusedPeer> refusedPeers) {
-        this(name, memberId, raftClusterId, clusterId, history, peerUrls, refusedPeers, "");
+        this(
+                name,
+                memberId,
+                raftClusterId,
+                clusterId,
+                history,
+                peerUrls,
+                refusedPeers,
+                "",
+                Optional.empty());
+    }
+
+    /** The progress of a member that loads its stored regions after a start. */
+    public record RegionLoad(long regions, boolean servesTimestamps) {
+        public static final String ADVICE =
+                "wait for the load, which takes minutes with millions of regions; a restart begins it again";
+
+        private static RegionLoad parse(Object tree) {
+            return new RegionLoad(
+                    JsonNumbers.unsigned(tree, "regions"),
+                    Boolean.TRUE.equals(Json.field(tree, "serves_timestamps")));
+        }
+
+        /** Returns the words that follow the member's name. */
+        public String text() {
+            return "is loading its regions ("
+                    + (regions == 0 ? "reading the files" : regions + " so far")
+                    + ")"
+                    + (servesTimestamps ? ", and serves timestamps meanwhile" : "");
+        }
     }
 
     /**
@@ -101,7 +134,8 @@ public record MemberIdentity(
                 History.parse(Json.field(tree, "history")),
                 strings(tree, "peer_urls"),
                 Json.list(tree, "refused_peers").stream().map(MemberIdentity::refused).toList(),
-                Json.text(tree, "storage_damage"));
+                Json.text(tree, "storage_damage"),
+                Optional.ofNullable(Json.field(tree, "loading")).map(RegionLoad::parse));
     }
 
     private static RefusedPeer refused(Object tree) {

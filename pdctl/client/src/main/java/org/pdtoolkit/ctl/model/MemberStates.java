@@ -22,13 +22,15 @@ import org.pdtoolkit.ctl.model.MemberReport.Listed;
  * @param foreign the members of other histories that respond at a given or stored address
  * @param refusals see {@link HistoryGroup#refusals}
  * @param storageDamage see {@link HistoryGroup#storageDamage}
+ * @param leaderLoad see {@link HistoryGroup#leaderLoad}
  */
 public record MemberStates(
         List<Member> members,
         boolean hasQuorum,
         List<HistoryGroup> foreign,
         List<String> refusals,
-        Map<String, String> storageDamage) {
+        Map<String, String> storageDamage,
+        Optional<MemberIdentity.RegionLoad> leaderLoad) {
 
     /** A member's part in Raft, as the member itself reports it. */
     public enum Role {
@@ -138,7 +140,7 @@ public record MemberStates(
             boolean hasQuorum,
             List<HistoryGroup> foreign,
             List<String> refusals) {
-        this(members, hasQuorum, foreign, refusals, Map.of());
+        this(members, hasQuorum, foreign, refusals, Map.of(), Optional.empty());
     }
 
     /** Creates the states of members whose quorum was not checked. */
@@ -178,7 +180,8 @@ public record MemberStates(
                 chosen.hasQuorum(),
                 foreign,
                 chosen.refusals(),
-                chosen.storageDamage());
+                chosen.storageDamage(),
+                chosen.leaderLoad());
     }
 
     private static boolean respondsAt(HistoryGroup group, String url) {

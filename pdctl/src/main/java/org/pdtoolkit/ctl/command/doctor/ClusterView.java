@@ -19,6 +19,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.Metrics;
@@ -97,6 +98,10 @@ final class ClusterView {
             int damaged = states.storageDamage().size();
             if (view.hasLeader() && leaderless <= damaged
                     || !canElect(states)
+                    || states.leaderLoad()
+                                    .filter(MemberIdentity.RegionLoad::servesTimestamps)
+                                    .isPresent()
+                            && round > 0
                     || connection.isOffline()
                     || System.nanoTime() - end > 0) {
                 return view;

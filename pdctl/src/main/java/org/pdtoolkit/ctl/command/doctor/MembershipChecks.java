@@ -14,6 +14,7 @@ import org.pdtoolkit.ctl.client.TransportFailure;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.HistoryGroup;
 import org.pdtoolkit.ctl.model.MemberAssessment;
+import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
@@ -192,6 +193,15 @@ final class MembershipChecks {
                             + ". If they are lost for good, let recover lead you through"
                             + " rebuilding the cluster",
                     commands.pdctl("recover"));
+        } else if (states.raftLeader().isPresent() && states.leaderLoad().isPresent()) {
+            report.failed(
+                    QUORUM,
+                    counted
+                            + "; the leader "
+                            + states.raftLeader().get().name()
+                            + " "
+                            + states.leaderLoad().get().text(),
+                    MemberIdentity.RegionLoad.ADVICE);
         } else if (states.raftLeader().isPresent()) {
             report.failed(
                     QUORUM,

@@ -20,6 +20,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ElectionRecord;
+import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
@@ -112,6 +113,11 @@ public record LeaderExplanation(
         if (pdLeader.isEmpty()) {
             int voters = states.voters().size();
             members.forEach(one -> waiting.put(one.name(), LeaderReasons.waiting(one, voters)));
+            if (leader != null && states.leaderLoad().isPresent()) {
+                MemberIdentity.RegionLoad load = states.leaderLoad().get();
+                waiting.put(leader.name(), load.text() + "; " + MemberIdentity.RegionLoad.ADVICE);
+                allocators.put("global", load.servesTimestamps() ? leader.name() : "");
+            }
         } else if (leader.succession() != null) {
             next = LeaderReasons.next(pdLeader, leader.succession());
         } else {

@@ -11,6 +11,7 @@ import org.pdtoolkit.ctl.command.recover.Observations.Service;
 import org.pdtoolkit.ctl.command.recover.Plan.Finding;
 import org.pdtoolkit.ctl.command.recover.Plan.Situation;
 import org.pdtoolkit.ctl.command.recover.Plan.State;
+import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
 import org.pdtoolkit.ctl.model.NoResponse;
@@ -178,6 +179,12 @@ public final class Verdict {
             saveDamaged(cluster);
         } else if (!cluster.hasQuorum()) {
             withoutQuorum(cluster, List.of());
+        } else if (cluster.service() == Service.NONE && cluster.group().leaderLoad().isPresent()) {
+            plan.found(
+                    Situation.NO_LEADER,
+                    "The leader " + cluster.group().leaderLoad().get().text() + ".");
+            plan.step(
+                    State.WAITING, "PD has a quorum, so " + MemberIdentity.RegionLoad.ADVICE + ".");
         } else if (cluster.service() == Service.NONE) {
             plan.found(Situation.NO_LEADER, "Raft has a leader, but no PD leader serves requests.");
             plan.step(
@@ -200,8 +207,10 @@ public final class Verdict {
         plan.found(
                 Situation.PD_QUORUM_LOST,
                 "PD has no quorum, and the storage of " + names + " is damaged.");
-        plan.step(State.NEXT, "If files were only moved, move them back: the members then exit, and a restart"
-+ " loses nothing. Otherwise save the newest data now. A restart of "
+        plan.step(
+                State.NEXT,
+                "If files were only moved, move them back: the members then exit, and a restart"
+                        + " loses nothing. Otherwise save the newest data now. A restart of "
                         + names
                         + " loses what is only in memory:",
                 plan.pdctl("snapshot save --allow-stale " + RESCUE_FILE));

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -135,7 +136,8 @@ class VerdictTest {
                         was.history(),
                         was.peerUrls(),
                         List.of(),
-                        "/data/log.h2 was deleted");
+                        "/data/log.h2 was deleted",
+                        Optional.empty());
         MemberReport report =
                 new MemberReport(
                         own.source(), damaged, own.status(), false, own.members(), null, null);

@@ -142,7 +142,7 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
     /** Opens a watch. It survives a leader change, because every member has the same data. */
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchResponse> client) {
-        if (!admission.leadership().promoted()) {
+        if (!admission.leadership().promotedWithoutRegions()) {
             client.onError(ErrorCatalogue.NOT_LEADER.status().asRuntimeException());
             return;
         }

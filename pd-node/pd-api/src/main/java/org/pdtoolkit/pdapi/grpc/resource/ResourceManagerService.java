@@ -162,7 +162,7 @@ public final class ResourceManagerService extends ResourceManagerGrpc.ResourceMa
     }
 
     private void requireLeader() {
-        if (!admission.leadership().serving()) {
+        if (!admission.leadership().servingWithoutRegions()) {
             throw ErrorCatalogue.NOT_LEADER.status().asRuntimeException();
         }
     }
