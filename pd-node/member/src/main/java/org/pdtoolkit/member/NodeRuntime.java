@@ -1,11 +1,11 @@
 package org.pdtoolkit.member;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -534,6 +534,11 @@ public final class NodeRuntime implements AutoCloseable {
         return membership.nameOf(id);
     }
 
+    /** Returns whether this member has applied its own removal. */
+    public boolean isRemoved() {
+        return membership.isRemoved(identity.memberId());
+    }
+
     public int peersUp() {
         return transport.peersUp();
     }
@@ -557,7 +562,7 @@ public final class NodeRuntime implements AutoCloseable {
 
     private void onMembers(List<Member> members) {
         directory.update(members);
-        if (membership.isRemoved(identity.memberId())) {
+        if (isRemoved()) {
             removal.onRemoved();
         }
     }
@@ -654,8 +659,8 @@ public final class NodeRuntime implements AutoCloseable {
 
     /** Closes the storage, after {@link #stop}. */
     public void closeStorage() {
-storage.close();
-guard.unlock();
+        storage.close();
+        guard.unlock();
     }
 
     /** Transfers the leadership, if this member leads, to the best member that takes it. */

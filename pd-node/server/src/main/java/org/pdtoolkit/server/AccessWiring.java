@@ -73,7 +73,8 @@ final class AccessWiring implements Wiring {
                         node.config().name(),
                         SystemClock.INSTANCE::wallMillis,
                         retry.timer(),
-                        auditWaitMillis);
+                        auditWaitMillis,
+                        node.runtime()::isRemoved);
         callAudit =
                 new CallAudit(
                         audit,

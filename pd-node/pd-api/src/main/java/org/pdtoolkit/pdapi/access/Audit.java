@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -76,6 +77,7 @@ public final class Audit {
     private final String member;
     private final LongSupplier wallMillis;
     private final Executor executor;
+    private final BooleanSupplier removed;
 
     /**
      * Maps the path of a resource that is too large for a before/after comparison to the time until
@@ -88,6 +90,8 @@ public final class Audit {
      * Creates an auditor.
      *
      * @param executor parses and compares responses, to keep that work off the request threads
+     * @param removed whether this member was removed. It then only logs its records, because its
+     *     exit would cut off a response that waits for the store
      */
     public Audit(
             AuditLog log,
@@ -95,7 +99,9 @@ public final class Audit {
             String member,
             LongSupplier wallMillis,
             Executor executor,
-            long waitMillis) {
+            long waitMillis,
+            BooleanSupplier removed) {
+        this.removed = removed;
         this.waitMillis = waitMillis;
         this.log = log;
         this.callers = callers;
@@ -221,6 +227,9 @@ public final class Audit {
             if (wallMillis.getAsLong() < tooLargeUntil.getOrDefault(subject[0], 0L)) {
                 note = "too large to compare";
             }
+            if (removed.getAsBoolean()) {
+                note = "could not be compared";
+            }
             if (subject[0].isEmpty() || !note.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -325,6 +334,10 @@ public final class Audit {
     }
 
     private CompletableFuture<Void> append(AuditRecord record) {
+        if (removed.getAsBoolean()) {
+            AuditLog.logOnly(record);
+            return CompletableFuture.completedFuture(null);
+        }
         return callers.find(record.request())
                 .completeOnTimeout("", waitMillis, TimeUnit.MILLISECONDS)
                 .thenCompose(tidb -> log.append(record.withTidb(tidb)))

@@ -53,7 +53,9 @@ class AuditTest {
     private final AtomicLong nanos = new AtomicLong();
     private final AuditStore stored = new AuditStore(kv, kv::key, timer);
     private final AuditLog log = on(kv);
-    private final Audit audit = new Audit(log, new TidbCallers(kv), "pd1", () -> 0, timer, 1_000);
+    private volatile boolean removed;
+    private final Audit audit =
+            new Audit(log, new TidbCallers(kv), "pd1", () -> 0, timer, 1_000, () -> removed);
     private final AtomicInteger reads = new AtomicInteger();
     private volatile CompletionStage<HttpReply> subject;
 
@@ -109,6 +111,16 @@ class AuditTest {
         List<AuditStore.Entry> all = stored.read(Long.MAX_VALUE, AuditStore.KEPT_MAX).join();
         assertEquals(all.subList(all.size() - 2, all.size()), stored.read(303, 10).join());
         assertEquals(List.of(), stored.read(5, 10).join());
+    }
+
+    @Test
+    void aRemovedMemberHoldsNoResponseForTheStore() {
+        removed = true;
+        assertTrue(audit.store(record(200).request(), 200, "removed", List.of(), "").isDone());
+        removed = false;
+        audit.store(record(404).request(), 404, "later", List.of(), "").join();
+        append(1);
+        assertEquals(List.of("r", "later"), column("result"));
     }
 
     @Test

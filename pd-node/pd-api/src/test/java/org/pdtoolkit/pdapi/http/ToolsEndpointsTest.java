@@ -99,7 +99,14 @@ class ToolsEndpointsTest {
         new ServiceMiddlewareEndpoints(
                         placement,
                         guard,
-                        new Audit(log, new TidbCallers(kv), "pd1", () -> NOW, timer, 1_000),
+                        new Audit(
+                                log,
+                                new TidbCallers(kv),
+                                "pd1",
+                                () -> NOW,
+                                timer,
+                                1_000,
+                                () -> false),
                         "GetRegion"::equals,
                         metrics)
                 .addTo(router);
