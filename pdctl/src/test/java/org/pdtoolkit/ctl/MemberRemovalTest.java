@@ -92,7 +92,9 @@ class MemberRemovalTest {
 
         assertEquals(0, script.exit(), script.err());
         assertEquals("pd3", Json.text(Json.parse(script.out()), "name"));
-        assertEquals(List.of(PD3, PD3), pd.requests());
+        assertEquals(
+                List.of(PD3, PD3),
+                pd.requests().stream().filter(r -> !r.startsWith("GET")).toList());
     }
 
     @Test

@@ -1,23 +1,73 @@
 package org.pdtoolkit.server;
 
+import io.grpc.ServerInterceptor;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.cluster.access.TidbCallers;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.peer.ForeignPeer;
+import org.pdtoolkit.net.member.Destination;
+import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.pdapi.grpc.member.NewVoters;
 import org.pdtoolkit.pdapi.http.IdentityEndpoints;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 
-/** Wires up what a member reports about itself. */
+/** Wires up what a member reports about itself, and the voters that it has seen arrive. */
 final class IdentityWiring implements Wiring {
     private final NodeContext node;
     private final PlacementDriver driver;
     private final ClusterWiring cluster;
+    private final MemberConnections relay;
+    private final NewVoters voters;
 
     IdentityWiring(NodeContext node, PlacementWiring placement, ClusterWiring cluster) {
         this.node = node;
         this.cluster = cluster;
         driver = placement.driver();
+        relay = node.members().forwarding("member list");
+        NodeRuntime runtime = node.runtime();
+        voters =
+                new NewVoters(
+                        runtime.consensus().memberId(),
+                        runtime.consensus()::members,
+                        new TidbCallers(placement.store())::anyAlive,
+                        urls -> relay.to(Destination.anyMember(runtime.raftClusterId(), urls)),
+                        SystemClock.INSTANCE::monotonicMillis);
+    }
+
+    @Override
+    public List<ServerInterceptor> guards() {
+        return List.of(voters);
+    }
+
+    @Override
+    public void start() {
+        CompletableFuture<Void> caughtUp = node.runtime().ready();
+        node.threads()
+                .every(
+                        NewVoters.TICK,
+                        () -> {
+                            if (caughtUp.isDone()) {
+                                voters.tick();
+                            }
+                        });
+    }
+
+    /** Deployment tools stop a member right after its removal, so a signal waits too. */
+    @Override
+    public void beforeExit(boolean removed) {
+        try {
+            voters.awaitClients(removed || node.runtime().isRemoved());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        relay.close();
     }
 
     @Override
@@ -35,7 +85,8 @@ final class IdentityWiring implements Wiring {
                 NodeAddresses.strings(node.config().advertiseClientUrls()),
                 runtime.foreignPeers().stream().map(IdentityWiring::refused).toList(),
                 node.members().failures().entries(),
-                load());
+                load(),
+                voters.millisUntilKnown());
     }
 
     private Optional<IdentityEndpoints.RegionLoad> load() {

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 
 /**
@@ -46,8 +47,7 @@ public final class TidbCallers {
         if (!plausible) {
             return CompletableFuture.completedFuture("");
         }
-        return CompletableFuture.completedFuture(KeyRange.prefix(Bytes.utf8(TOPOLOGY)))
-                .thenCompose(keys -> kv.range(Op.Range.of(keys).asSerializable()))
+        return topology()
                 .thenApply(
                         found ->
                                 found.pairs().stream()
@@ -62,6 +62,20 @@ public final class TidbCallers {
                                         .limit(SERVERS_MAX)
                                         .collect(Collectors.joining(",")))
                 .exceptionally(unavailable -> "");
+    }
+
+    /** Returns whether any live TiDB server is registered. Fails if the store cannot be read. */
+    public CompletableFuture<Boolean> anyAlive() {
+        return topology()
+                .thenApply(
+                        found ->
+                                found.pairs().stream()
+                                        .anyMatch(pair -> pair.key().toUtf8().endsWith("/ttl")));
+    }
+
+    private CompletableFuture<OpResult.Range> topology() {
+        return CompletableFuture.completedFuture(KeyRange.prefix(Bytes.utf8(TOPOLOGY)))
+                .thenCompose(keys -> kv.range(Op.Range.of(keys).asSerializable()));
     }
 
     /** Compares without a DNS lookup. Go and Java write IPv6 addresses differently. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -28,6 +29,7 @@ public final class IdentityEndpoints implements HttpEndpoints {
      * @param clusterId PD's cluster id, or 0
      * @param peerUrls the configured peer URLs
      * @param load empty once the stored regions are loaded
+     * @param newVoters the milliseconds until TiDB knows each new voter, by member id
      */
     public record Identity(
             String name,
@@ -37,7 +39,8 @@ public final class IdentityEndpoints implements HttpEndpoints {
             List<String> clientUrls,
             List<RefusedPeer> refusedPeers,
             List<FailingCalls.Entry> failingCalls,
-            Optional<RegionLoad> load) {}
+            Optional<RegionLoad> load,
+            Map<Long, Long> newVoters) {}
 
     /** The progress of loading the stored regions, and whether this member leads meanwhile. */
     public record RegionLoad(int regions, boolean servesTimestamps) {}
@@ -84,6 +87,14 @@ public final class IdentityEndpoints implements HttpEndpoints {
             json.writeBooleanField("serves_timestamps", self.load().get().servesTimestamps());
             json.writeEndObject();
         }
+        json.writeArrayFieldStart("new_voters");
+        for (Map.Entry<Long, Long> voter : self.newVoters().entrySet()) {
+            json.writeStartObject();
+            json.writeStringField("member_id", Long.toUnsignedString(voter.getKey()));
+            json.writeNumberField("known_in_ms", voter.getValue());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
         json.writeArrayFieldStart("refused_peers");
         for (RefusedPeer peer : self.refusedPeers()) {
             json.writeStartObject();

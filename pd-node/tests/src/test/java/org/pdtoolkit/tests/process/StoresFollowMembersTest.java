@@ -14,9 +14,12 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tests.support.TestHttp;
@@ -36,7 +41,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
-/** Replaces the only member under a store that learns no more than an idle TiKV does. */
+/** Replaces the only member under clients that learn no more than an idle TiKV or a TiDB. */
 @Tag("release")
 class StoresFollowMembersTest {
     @TempDir Path directory;
@@ -156,6 +161,55 @@ class StoresFollowMembersTest {
                                             .count()
                                     == count);
         }
+    }
+
+    @ParameterizedTest(name = "pdctl waits: {0}")
+    @ValueSource(booleans = {true, false})
+    void tidbCanReadTheNewListFromTheOldMemberForAMinute(boolean waits) throws Exception {
+        NodeProcess first = start(0);
+        pd.awaitServingLeader();
+        String key =
+                Base64.getEncoder()
+                        .encodeToString(
+                                "/topology/tidb/127.0.0.1:4000/ttl"
+                                        .getBytes(StandardCharsets.UTF_8));
+        assertTrue(
+                http.outcome("POST", url(0) + "/v3/kv/put", "{\"key\":\"" + key + "\"}")
+                        .startsWith("200"));
+        start(1, "--join=" + url(0));
+        awaitVoters(2);
+        long promoted = System.nanoTime();
+        Await.until(
+                "the new voter",
+                () ->
+                        http.get(url(0) + "/pd/api/v1/admin/identity")
+                                .body()
+                                .contains("known_in_ms"));
+
+        Pdctl.Output removal =
+                Pdctl.inProcess(
+                        Map.of("PD_ADDR", url(1)),
+                        "member delete name pd0 --if-exists --yes" + (waits ? "" : " --no-wait"));
+        assertEquals(0, removal.exitCode(), removal.err());
+        assertEquals(waits, removal.err().contains("TiDB may not know pd1"), removal.err());
+        if (!waits) {
+            first.awaitOutput("until TiDB has read");
+            ProcessHandle.of(first.pid()).orElseThrow().destroy();
+            first.awaitOutput("stopping");
+            try (EtcdSession tidb = EtcdSession.anonymous(url(0))) {
+                assertEquals(
+                        List.of(url(1)),
+                        tidb.cluster()
+                                .memberList(
+                                        MemberListRequest.newBuilder()
+                                                .setLinearizable(true)
+                                                .build())
+                                .getMembers(0)
+                                .getClientURLsList());
+            }
+            first.await(90);
+        }
+        assertTrue(System.nanoTime() - promoted > TimeUnit.SECONDS.toNanos(60));
     }
 
     @Test

@@ -225,6 +225,17 @@ public record HistoryGroup(List<MemberReport> reports) {
                 .flatMap(report -> report.identity().load());
     }
 
+    /** Returns {@link MemberIdentity#newVoters} of all members; only the older ones know them. */
+    public Map<String, Long> newVoters() {
+        Map<String, Long> millis = new TreeMap<>();
+        reports.forEach(
+                report ->
+                        report.identity()
+                                .newVoters()
+                                .forEach((id, left) -> millis.merge(id, left, Math::max)));
+        return millis;
+    }
+
     /** Returns the damage that has made running members leave the cluster, by member id. */
     public Map<String, String> storageDamage() {
         Map<String, String> damage = new TreeMap<>();

@@ -4,8 +4,10 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -19,6 +21,7 @@ import org.pdtoolkit.ctl.client.PdClient;
  * @param refusedPeers the peers whose connections the member has refused
  * @param storageDamage why the running member has left the cluster; empty if its storage is intact
  * @param load empty unless the member reports that it loads its regions
+ * @param newVoters the milliseconds until TiDB knows each new voter, by member id
  */
 public record MemberIdentity(
         String name,
@@ -29,7 +32,8 @@ public record MemberIdentity(
         List<String> peerUrls,
         List<RefusedPeer> refusedPeers,
         String storageDamage,
-        Optional<RegionLoad> load) {
+        Optional<RegionLoad> load,
+        Map<String, Long> newVoters) {
     public static final String PATH = "/pd/api/v1/admin/identity";
 
     /** Creates the identity of a member that reports no damage. */
@@ -50,13 +54,15 @@ public record MemberIdentity(
                 peerUrls,
                 refusedPeers,
                 "",
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     /** The progress of a member that loads its stored regions after a start. */
     public record RegionLoad(long regions, boolean servesTimestamps) {
         public static final String ADVICE =
-                "wait for the load, which takes minutes with millions of regions; a restart begins it again";
+                "wait for the load, which takes minutes with millions of regions;"
+                        + " a restart begins it again";
 
         private static RegionLoad parse(Object tree) {
             return new RegionLoad(
@@ -135,7 +141,13 @@ public record MemberIdentity(
                 strings(tree, "peer_urls"),
                 Json.list(tree, "refused_peers").stream().map(MemberIdentity::refused).toList(),
                 Json.text(tree, "storage_damage"),
-                Optional.ofNullable(Json.field(tree, "loading")).map(RegionLoad::parse));
+                Optional.ofNullable(Json.field(tree, "loading")).map(RegionLoad::parse),
+                Json.list(tree, "new_voters").stream()
+                        .collect(
+                                Collectors.toMap(
+                                        voter -> idOf(voter, "member_id"),
+                                        voter -> JsonNumbers.unsigned(voter, "known_in_ms"),
+                                        Math::max)));
     }
 
     private static RefusedPeer refused(Object tree) {

@@ -23,6 +23,7 @@ import org.pdtoolkit.ctl.model.MemberReport.Listed;
  * @param refusals see {@link HistoryGroup#refusals}
  * @param storageDamage see {@link HistoryGroup#storageDamage}
  * @param leaderLoad see {@link HistoryGroup#leaderLoad}
+ * @param newVoters see {@link HistoryGroup#newVoters}
  */
 public record MemberStates(
         List<Member> members,
@@ -30,7 +31,8 @@ public record MemberStates(
         List<HistoryGroup> foreign,
         List<String> refusals,
         Map<String, String> storageDamage,
-        Optional<MemberIdentity.RegionLoad> leaderLoad) {
+        Optional<MemberIdentity.RegionLoad> leaderLoad,
+        Map<String, Long> newVoters) {
 
     /** A member's part in Raft, as the member itself reports it. */
     public enum Role {
@@ -140,7 +142,7 @@ public record MemberStates(
             boolean hasQuorum,
             List<HistoryGroup> foreign,
             List<String> refusals) {
-        this(members, hasQuorum, foreign, refusals, Map.of(), Optional.empty());
+        this(members, hasQuorum, foreign, refusals, Map.of(), Optional.empty(), Map.of());
     }
 
     /** Creates the states of members whose quorum was not checked. */
@@ -181,7 +183,18 @@ public record MemberStates(
                 foreign,
                 chosen.refusals(),
                 chosen.storageDamage(),
-                chosen.leaderLoad());
+                chosen.leaderLoad(),
+                chosen.newVoters());
+    }
+
+    /** Returns the seconds until a running TiDB knows one of these voters; 0 if it does. */
+    public long secondsUntilKnown(List<Member> voters) {
+        long millis =
+                voters.stream()
+                        .mapToLong(voter -> newVoters.getOrDefault(voter.id(), 0L))
+                        .min()
+                        .orElse(0);
+        return (millis + 999) / 1_000;
     }
 
     private static boolean respondsAt(HistoryGroup group, String url) {

@@ -58,7 +58,9 @@ final class MemberOkToStop implements TableView {
                                 + " and otherwise with 7. Changes nothing, and reserves nothing.",
                         "pdctl asks each member directly. A voter counts if it follows the current"
                                 + " leader and is at most 1,000 log entries behind. Learners do not"
-                                + " count, nor do members that pdctl cannot reach.")
+                                + " count, nor do members that pdctl cannot reach.",
+                        "While a TiDB runs, one of the remaining voters must"
+                                + " have been a voter for 65 s.")
                 .example(EXAMPLE, "pdctl member ok-to-stop pd4 pd5");
     }
 
@@ -171,6 +173,10 @@ final class MemberOkToStop implements TableView {
     }
 
     boolean safe() {
+        return keepsQuorum() && states.secondsUntilKnown(staying()) == 0;
+    }
+
+    private boolean keepsQuorum() {
         return states.hasQuorum() && remaining() >= quorum() && !isSplit();
     }
 
@@ -192,6 +198,12 @@ final class MemberOkToStop implements TableView {
                     + MemberStates.names(staying())
                     + " would remain, but cannot reach each other, so none could lead";
         }
+        if (keepsQuorum() && !safe()) {
+            return subject
+                    + ": TiDB may not know "
+                    + MemberStates.names(staying())
+                    + " yet, and would reach no member";
+        }
         return "%s: %s of %s voters would remain healthy, and a quorum needs %s%s"
                 .formatted(
                         subject,
@@ -202,6 +214,11 @@ final class MemberOkToStop implements TableView {
     }
 
     private String hint() {
+        if (keepsQuorum()) {
+            return "try again in "
+                    + states.secondsUntilKnown(staying())
+                    + " s, when TiDB has read the member list";
+        }
         long staying = states.voters().stream().filter(member -> !stops(member)).count();
         if (isSplit()) {
             return "check the peer URLs, names and firewalls between these members";

@@ -1,7 +1,9 @@
 package org.pdtoolkit.ctl.command.member;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.ApiCommands;
@@ -10,9 +12,11 @@ import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 
 /**
@@ -29,6 +33,8 @@ final class MemberRemoval {
     private static final String BARE_HEX = "(?=.*[a-fA-F])[0-9a-fA-F]{10,16}";
 
     static final String IF_EXISTS = "--if-exists";
+    private static final String NO_WAIT = "--no-wait";
+    private static final long CLIENT_WAIT_SECONDS_MAX = 90;
 
     /** A server rejects removals until its peers have been connected for 5 seconds. */
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -62,11 +68,14 @@ final class MemberRemoval {
     private static CommandNode withConfirmation(CommandNode node) {
         return Confirmation.flag(node)
                 .flag(IF_EXISTS, "succeed if there is no such member")
+                .flag(NO_WAIT, "do not wait until TiDB knows another voter")
                 .about(
                         "The member's process exits and its data becomes unusable. To"
                                 + " add the member again, empty its data directory and join it as"
                                 + " a new member.",
-                        "PD rejects a removal that could leave the cluster without a quorum.");
+                        "PD rejects a removal that could leave the cluster without a quorum.",
+                        "If a TiDB runs and all other voters are new, pdctl first waits up to 65 s,"
+                                + " until TiDB has read the member list.");
     }
 
     /** Runs an action, for which a missing member is no error under {@code --if-exists}. */
@@ -100,6 +109,37 @@ final class MemberRemoval {
         }
     }
 
+    /** Waits while TiDB may know no other running voter. A failed check delays nothing. */
+    private static void awaitClients(Invocation call, Predicate<MemberStates.Member> removed) {
+        MemberStates states =
+                call.flag(NO_WAIT)
+                        ? null
+                        : Cancellation.orElse(
+                                () -> MemberStates.read(call.settings().connection()), null);
+        if (states == null
+                || states.voters().stream()
+                        .noneMatch(removed.and(MemberStates.Member::reachable))) {
+            return;
+        }
+        List<MemberStates.Member> staying =
+                states.voters().stream()
+                        .filter(removed.negate().and(MemberStates.Member::reachable))
+                        .toList();
+        long seconds = Math.min(CLIENT_WAIT_SECONDS_MAX, states.secondsUntilKnown(staying));
+        if (seconds > 0) {
+            call.note(
+                    "%s %d s, because TiDB may not know %s yet; %s skips this"
+                            .formatted(
+                                    call.isDryRun() ? "would wait" : "waiting",
+                                    seconds,
+                                    MemberStates.names(staying),
+                                    NO_WAIT));
+            if (!call.isDryRun()) {
+                call.client().pause(TimeUnit.SECONDS.toMillis(seconds));
+            }
+        }
+    }
+
     private static void byName(Invocation call) {
         String name = call.argument(0);
         if (needsLookup(call)) {
@@ -111,6 +151,7 @@ final class MemberRemoval {
                             .orElseThrow(() -> unknownName(call, name)),
                     name);
         }
+        awaitClients(call, member -> member.name().equals(name));
         try {
             delete(
                     call,
@@ -135,6 +176,7 @@ final class MemberRemoval {
                             .orElseThrow(() -> unknownId(typed)),
                     typed);
         }
+        awaitClients(call, member -> member.id().equals(id));
         try {
             delete(call, "delete member " + id, "/pd/api/v1/members/id/" + id);
         } catch (CtlException e) {

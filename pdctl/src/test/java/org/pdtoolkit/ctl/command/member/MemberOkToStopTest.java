@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,6 +69,25 @@ class MemberOkToStopTest {
 
         assertEquals(safe, check.safe(), check.message());
         assertTrue(check.message().contains(phrase), check.message());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pd1, false", "pd2, true"})
+    void aVoterThatTidbKnowsMustStay(String stop, boolean safe) {
+        MemberStates grown =
+                new MemberStates(
+                        List.of(member(1, "LEADER"), member(2, "FOLLOWER"), member(3, "FOLLOWER")),
+                        true,
+                        List.of(),
+                        List.of(),
+                        Map.of(),
+                        Optional.empty(),
+                        Map.of("2", 1L, "3", 9_000L));
+
+        MemberOkToStop check = new MemberOkToStop(grown, new PeerLinks(Map.of()), List.of(stop));
+
+        assertEquals(safe, check.safe());
+        assertEquals(!safe, check.message().contains("TiDB may not know pd2"), check.message());
     }
 
     /** A broken link {@code 23} means that member 2 reports no connection to member 3. */

@@ -137,7 +137,8 @@ class VerdictTest {
                         was.peerUrls(),
                         List.of(),
                         "/data/log.h2 was deleted",
-                        Optional.empty());
+                        Optional.empty(),
+                        Map.of());
         MemberReport report =
                 new MemberReport(
                         own.source(), damaged, own.status(), false, own.members(), null, null);
