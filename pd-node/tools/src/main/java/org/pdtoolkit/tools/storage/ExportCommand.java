@@ -119,6 +119,11 @@ final class ExportCommand extends ProgressCommand {
             }
         }
         streams().out().println(directory + ": exported to " + file + ": " + progress.counts());
+        streams()
+                .err()
+                .println(
+                        "warning: the file holds all keys and values, including any secrets of"
+                                + " clients; protect it like the data directory");
         if (!DatabaseFile.fitsInUrl(file.toRealPath())) {
             streams()
                     .err()
