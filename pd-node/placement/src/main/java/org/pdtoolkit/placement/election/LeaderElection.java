@@ -32,27 +32,6 @@ import org.pdtoolkit.placement.keys.KeyPath;
  * <p>Use only on the "cluster" thread. Callbacks of an abandoned election attempt are ignored.
  */
 public final class LeaderElection {
-    /** State of the election loop. */
-    public enum State {
-        /** Not started, or stopped. */
-        STOPPED,
-        /** Waiting before a retry. */
-        PAUSING,
-        /** Reading the leader key. */
-        SEEKING,
-        /** Not Raft leader; watching the leader key. */
-        FOLLOWING,
-        /** Deleting a stale leader key. */
-        CLEARING,
-        /** Acquiring the leader key. */
-        CAMPAIGNING,
-        /** Holding the leader key and starting the leader services. */
-        ENTERING,
-        /** Serving as PD leader. */
-        LEADING,
-        /** Transferring Raft leadership to another member. */
-        HANDING_OVER
-    }
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
     static final String DISK_STALLED = "disk stalled";
@@ -85,7 +64,7 @@ public final class LeaderElection {
     private final LoadingLeader loading;
     private final Deque<LeaderService> entered = new ArrayDeque<>();
 
-    private State state = State.STOPPED;
+    private ElectionState state = ElectionState.STOPPED;
 
     /** Incremented when an attempt is abandoned; responses to older attempts are ignored. */
     private long attempt;
@@ -160,17 +139,13 @@ public final class LeaderElection {
         return successors;
     }
 
-    public State state() {
-        return state;
-    }
-
     /** Returns the known PD leader's id, or 0. Returns this member's id only once initialized. */
     public long knownLeaderId() {
         return knownLeaderId;
     }
 
     public void start() {
-        if (state == State.STOPPED) {
+        if (state == ElectionState.STOPPED) {
             loading.onStart(time.monotonicNanos());
             findLeader();
         }
@@ -184,7 +159,7 @@ public final class LeaderElection {
         attempt++;
         watch.close();
         knownLeaderId = 0;
-        state = State.STOPPED;
+        moveTo(ElectionState.STOPPED);
     }
 
     /** Advances the loop and detects the loss of Raft leadership. Must be called frequently. */
@@ -212,7 +187,10 @@ public final class LeaderElection {
      */
     private boolean campaignIfCandidate() {
         long standing = consensus.candidacy();
-        boolean free = term == null && state != State.STOPPED && state != State.HANDING_OVER;
+        boolean free =
+                term == null
+                        && state != ElectionState.STOPPED
+                        && state != ElectionState.HANDING_OVER;
         if (!free || standing == 0 || standing == candidacy) {
             return false;
         }
@@ -221,6 +199,14 @@ public final class LeaderElection {
         loseLeader();
         campaign(standing);
         return true;
+    }
+
+    private void moveTo(ElectionState next) {
+        if (!next.mayFollow(state) || next.hasTerm() != (term != null)) {
+            throw new IllegalStateException(
+                    "invalid election transition from " + state + " to " + next);
+        }
+        state = next;
     }
 
     private void loseLeader() {
@@ -238,7 +224,7 @@ public final class LeaderElection {
             pause();
             return;
         }
-        state = State.SEEKING;
+        moveTo(ElectionState.SEEKING);
         attemptRaftTerm = consensus.term();
         long mine = attempt;
         BiConsumer<OpResult.Range, KvException> then =
@@ -286,7 +272,7 @@ public final class LeaderElection {
     }
 
     private void follow(long holder, long revision) {
-        state = State.FOLLOWING;
+        moveTo(ElectionState.FOLLOWING);
         pauseUntilNanos = time.monotonicNanos() + RETRY_NANOS;
         boolean news = knownLeaderId != holder && holder != 0;
         knownLeaderId = holder;
@@ -319,7 +305,7 @@ public final class LeaderElection {
     }
 
     private void pause() {
-        state = State.PAUSING;
+        moveTo(ElectionState.PAUSING);
         knownLeaderId = 0;
         pauseUntilNanos = time.monotonicNanos() + RETRY_NANOS;
         pauseAsFollower = !consensus.leading();
@@ -329,7 +315,7 @@ public final class LeaderElection {
     /** Slows campaigns that keep failing, as on an invalid record. Each one writes to the log. */
     private void extendPause() {
         int doublings = Math.min(failedPromotions - PROMPT_PROMOTIONS, PAUSE_DOUBLINGS_MAX);
-        if (state == State.PAUSING && doublings > 0) {
+        if (state == ElectionState.PAUSING && doublings > 0) {
             pauseUntilNanos = time.monotonicNanos() + (RETRY_NANOS << doublings);
             longPauseTerm = consensus.term();
         }
@@ -346,7 +332,7 @@ public final class LeaderElection {
     /** Deletes a former leader's leftover leader key, unless it has changed since it was read. */
     private void clear(KeyValue pair) {
         attempt++;
-        state = State.CLEARING;
+        moveTo(ElectionState.CLEARING);
         attemptRaftTerm = consensus.term();
         knownLeaderId = 0;
         long mine = attempt;
@@ -380,7 +366,7 @@ public final class LeaderElection {
             case DELETE -> {
                 if (term != null && pair.modRevision() > term.revision()) {
                     resign(term, StepDownReason.LEADER_KEY_LOST);
-                } else if (state == State.FOLLOWING) {
+                } else if (state == ElectionState.FOLLOWING) {
                     loseLeader();
                     awaitLeader();
                 }
@@ -397,17 +383,17 @@ public final class LeaderElection {
     private void onLeaderKeyCreated(long holder, long revision) {
         boolean own = holder == consensus.memberId();
         // Use the watch event even while reading the leader key: the event is usually faster.
-        boolean looking = state == State.SEEKING || state == State.HANDING_OVER;
-        if (state == State.FOLLOWING && own) {
+        boolean looking = state == ElectionState.SEEKING || state == ElectionState.HANDING_OVER;
+        if (state == ElectionState.FOLLOWING && own) {
             findLeader(); // This member's abandoned campaign created the key late.
-        } else if (state == State.FOLLOWING || (looking && !own)) {
+        } else if (state == ElectionState.FOLLOWING || (looking && !own)) {
             attempt++;
             follow(holder, revision);
         }
     }
 
     private void watchCompacted() {
-        if (state == State.FOLLOWING) {
+        if (state == ElectionState.FOLLOWING) {
             findLeader();
         } else {
             // Watch only future changes: if the key was deleted, the leader's next write fails.
@@ -421,7 +407,7 @@ public final class LeaderElection {
     private void campaign(long raftTerm) {
         attempt++;
         attemptRaftTerm = raftTerm;
-        state = State.CAMPAIGNING;
+        moveTo(ElectionState.CAMPAIGNING);
         knownLeaderId = 0;
         campaignStartNanos = time.monotonicNanos();
         long mine = attempt;
@@ -457,8 +443,8 @@ public final class LeaderElection {
     }
 
     private void beginTerm(LeaderTerm won) {
-        state = State.ENTERING;
         term = won;
+        moveTo(ElectionState.ENTERING);
         keeper =
                 leadership.keeper(
                         won,
@@ -497,7 +483,7 @@ public final class LeaderElection {
     }
 
     private void promote(LeaderTerm mine) {
-        state = State.LEADING;
+        moveTo(ElectionState.LEADING);
         failedPromotions = 0;
         promotion.open(mine);
         knownLeaderId = consensus.memberId();
@@ -517,7 +503,7 @@ public final class LeaderElection {
             transferToAny(DISK_STALLED);
         } else {
             keeper.tick(now);
-            if (state == State.ENTERING
+            if (state == ElectionState.ENTERING
                     && unready == 1
                     && duties.stream().anyMatch(LeaderService::isLoadingRegions)) {
                 loading.tick(term, campaignStartNanos, now).ifPresent(this::handOverWhileLoading);
@@ -538,7 +524,7 @@ public final class LeaderElection {
         if (reason == StepDownReason.WINDOW_LOST && fence.isOnlyVoter()) {
             return; // No other member could persist the window, so keep retrying.
         }
-        boolean servedNobody = state == State.ENTERING;
+        boolean servedNobody = state == ElectionState.ENTERING;
         stepDown(reason);
         if (reason == StepDownReason.RAFT_LEADERSHIP_LOST) {
             findLeader();
@@ -585,7 +571,7 @@ public final class LeaderElection {
         }
         String text = Long.toUnsignedString(target) + ElectionHistory.SEPARATOR + reason;
         List<Op> note = List.of(Op.Put.of(handOverKey, Bytes.utf8(text)));
-        if (term == null || state != State.LEADING) {
+        if (term == null || state != ElectionState.LEADING) {
             kv.txn(List.of(), note, List.of(), (result, error) -> {});
             startTransfer(target, reason, handedOver);
             return handedOver;
@@ -609,8 +595,8 @@ public final class LeaderElection {
     }
 
     private boolean canTransfer() {
-        return state != State.STOPPED
-                && state != State.HANDING_OVER
+        return state != ElectionState.STOPPED
+                && state != ElectionState.HANDING_OVER
                 && !savingTransferReason
                 && consensus.leading();
     }
@@ -628,7 +614,7 @@ public final class LeaderElection {
             stepDown(StepDownReason.HAND_OVER);
         }
         attempt++;
-        state = State.HANDING_OVER;
+        moveTo(ElectionState.HANDING_OVER);
         knownLeaderId = 0;
         events.accept(new PlacementEvent.TransferStarted(target, reason));
         long mine = attempt;
