@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.RaftElection;
@@ -102,8 +103,8 @@ final class GroupView implements Consensus {
     }
 
     @Override
-    public long quorumDeadlineNanos() {
-        return state.quorumDeadlineNanos();
+    public Fence fence() {
+        return state.fence();
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
+import org.pdtoolkit.member.fence.InheritedPromise;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.group.Membership;

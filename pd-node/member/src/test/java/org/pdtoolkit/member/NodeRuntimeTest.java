@@ -83,7 +83,7 @@ class NodeRuntimeTest {
             }
             cluster.await(() -> TestCluster.leads(patient));
             long promised = cluster.numbers().promiseMillis() * 1_000_000L;
-            long left = patient.consensus().quorumDeadlineNanos() - System.nanoTime();
+            long left = patient.consensus().fence().deadlineNanos() - System.nanoTime();
             assertTrue(left <= promised, left + " ns left of " + promised);
         }
     }
@@ -143,12 +143,12 @@ class NodeRuntimeTest {
                 assertEquals("value " + i, read(reader, "key"));
             }
             NodeRuntime leader = cluster.leader();
-            assertTrue(leader.consensus().quorumDeadlineNanos() > System.nanoTime());
+            assertTrue(leader.consensus().fence().deadlineNanos() > System.nanoTime());
             assertTrue(leader.consensus().diskDeadlineNanos() > System.nanoTime());
             for (NodeRuntime follower : cluster.followers()) {
                 assertEquals(leader.consensus().memberId(), follower.consensus().leaderId());
                 assertEquals(leader.consensus().term(), follower.consensus().term());
-                assertEquals(Long.MIN_VALUE, follower.consensus().quorumDeadlineNanos());
+                assertEquals(Long.MIN_VALUE, follower.consensus().fence().deadlineNanos());
             }
         }
     }
@@ -192,7 +192,7 @@ class NodeRuntimeTest {
 
             get(old.consensus().transferLeader(next.consensus().memberId()));
             assertFalse(old.consensus().leading());
-            assertEquals(Long.MIN_VALUE, old.consensus().quorumDeadlineNanos());
+            assertEquals(Long.MIN_VALUE, old.consensus().fence().deadlineNanos());
             assertEquals(next.consensus().memberId(), old.consensus().leaderId());
             cluster.await(() -> next.consensus().leading());
             assertSame(next, cluster.leader());
@@ -227,7 +227,7 @@ class NodeRuntimeTest {
                 cluster.stop(cluster.nameOf(follower));
             }
             cluster.await(() -> !leader.consensus().leading());
-            assertEquals(Long.MIN_VALUE, leader.consensus().quorumDeadlineNanos());
+            assertEquals(Long.MIN_VALUE, leader.consensus().fence().deadlineNanos());
             assertEquals(KvError.NOT_LEADER, error(leader.kv().leaseKeepAlive(lease.id())));
             cluster.await(() -> leader.consensus().leaderId() == 0);
             assertEquals(

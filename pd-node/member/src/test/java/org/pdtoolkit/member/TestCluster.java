@@ -287,7 +287,7 @@ final class TestCluster implements AutoCloseable {
 
     static boolean leads(NodeRuntime node) {
         return node.consensus().leading()
-                && node.consensus().quorumDeadlineNanos() > System.nanoTime();
+                && node.consensus().fence().deadlineNanos() > System.nanoTime();
     }
 
     List<NodeRuntime> followers() throws Exception {

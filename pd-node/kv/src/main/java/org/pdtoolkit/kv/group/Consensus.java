@@ -45,14 +45,8 @@ public interface Consensus {
         return 0;
     }
 
-    /**
-     * Returns the {@link System#nanoTime} deadline before which no other member can become Raft
-     * leader, except by a leader transfer. This is the send time of the last heartbeat that a
-     * quorum acknowledged, plus the voters' no-vote period, minus the clock drift margin. Returns
-     * {@link Long#MIN_VALUE} if this member is not leader, and {@link Long#MAX_VALUE} if it leads
-     * as the only voter.
-     */
-    long quorumDeadlineNanos();
+    /** Returns until when this member is certainly the only Raft leader. */
+    Fence fence();
 
     /**
      * Returns the {@link System#nanoTime} deadline until which the disk counts as healthy. Each

@@ -8,15 +8,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.raft.Role;
 
 /**
  * The state of the Raft group that the node's threads share through volatile fields.
  *
- * <p>Each field has one writer, except the quorum deadline and the stamp, which are written under
- * this object's lock. Reads of several fields are not atomic, so a decision based on several fields
- * must be safe for any mix of old and new values.
+ * <p>Each field has one writer, except the fence and the stamp, which are written under this
+ * object's lock. Reads of several fields are not atomic, so a decision based on several fields must
+ * be safe for any mix of old and new values.
  */
 public final class GroupState {
     /** The leader, role and term as of the last Ready. Written only by the consensus thread. */
@@ -29,7 +30,7 @@ public final class GroupState {
     private long lastLeader;
 
     private volatile SoftState softState = new SoftState(0, Role.FOLLOWER, 0);
-    private volatile long quorumDeadlineNanos = Long.MIN_VALUE;
+    private volatile Fence fence = Fence.CLOSED;
     private volatile long diskDeadlineNanos = Long.MIN_VALUE;
     private volatile Set<Long> activePeers = Set.of();
     private volatile boolean cutOff;
@@ -65,7 +66,7 @@ public final class GroupState {
             // The role or term has changed, so clear the deadline until which this member may serve
             // as leader. The quorum acknowledgement behind that deadline is valid only in its own
             // term.
-            quorumDeadlineNanos = Long.MIN_VALUE;
+            fence = Fence.CLOSED;
         }
         if (now.leader() != 0 && now.leader() != lastLeader) {
             lastLeader = now.leader();
@@ -129,19 +130,19 @@ public final class GroupState {
         committedIndex = index;
     }
 
-    public long quorumDeadlineNanos() {
-        return quorumDeadlineNanos;
+    public Fence fence() {
+        return fence;
     }
 
     /** Opens or closes the fence. Called only on the consensus thread. */
-    public synchronized void quorumDeadlineNanos(long deadline) {
-        quorumDeadlineNanos = storageDamage == null ? deadline : Long.MIN_VALUE;
+    public synchronized void fence(Fence next) {
+        fence = storageDamage == null ? next : Fence.CLOSED;
     }
 
-    /** Moves the quorum deadline forward, unless the fence was closed or {@code term} has ended. */
-    public synchronized void extendQuorumDeadline(long term, long deadline) {
-        if (quorumDeadlineNanos != Long.MIN_VALUE && softState.term() == term) {
-            quorumDeadlineNanos = Math.max(quorumDeadlineNanos, deadline);
+    /** Moves the fence forward, unless it was closed or {@code term} has ended. */
+    public synchronized void extendFence(long term, Fence later) {
+        if (softState.term() == term) {
+            fence = fence.extendedTo(later);
         }
     }
 
@@ -302,7 +303,7 @@ public final class GroupState {
         if (storageDamage != null) {
             return false;
         }
-        quorumDeadlineNanos = Long.MIN_VALUE;
+        fence = Fence.CLOSED;
         softState = new SoftState(0, Role.FOLLOWER, softState.term());
         storageDamage = cause;
         return true;

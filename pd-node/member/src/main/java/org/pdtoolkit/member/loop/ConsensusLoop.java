@@ -13,7 +13,11 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.member.disk.RaftLog;
+import org.pdtoolkit.member.fence.FastFailover;
+import org.pdtoolkit.member.fence.FenceHeartbeats;
+import org.pdtoolkit.member.fence.VoterPromise;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.MemberChange;
 import org.pdtoolkit.member.group.MembershipRules;
@@ -146,7 +150,7 @@ public final class ConsensusLoop implements Worker {
                         raft,
                         transport,
                         promise,
-                        stalls,
+                        stalls::isSlow,
                         () -> mailbox.offer(this::pollFailover));
         this.timer = new ElectionTimer(context, raft, state, transport, promise, succession);
     }
@@ -483,7 +487,7 @@ public final class ConsensusLoop implements Worker {
     }
 
     private void closeFence() {
-        state.quorumDeadlineNanos(Long.MIN_VALUE);
+        state.fence(Fence.CLOSED);
     }
 
     private void handle(Ready ready) {
@@ -624,7 +628,7 @@ public final class ConsensusLoop implements Worker {
      * election, which confirms leadership sooner than the first heartbeat round.
      */
     private void openFence() {
-        if (mayLead() && state.quorumDeadlineNanos() == Long.MIN_VALUE) {
+        if (mayLead() && state.fence().isClosed()) {
             fence.open(raft.term(), raft.status().confState(), electedNanos);
             apply.execute(onElection);
         }

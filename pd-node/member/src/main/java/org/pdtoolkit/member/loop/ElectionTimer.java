@@ -1,6 +1,9 @@
 package org.pdtoolkit.member.loop;
 
 import java.util.List;
+import org.pdtoolkit.kv.group.Fence;
+import org.pdtoolkit.member.fence.FastFailover;
+import org.pdtoolkit.member.fence.VoterPromise;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.peer.PeerNetwork;
 import org.pdtoolkit.raft.RaftNode;
@@ -80,10 +83,10 @@ final class ElectionTimer {
     }
 
     private boolean waitsForQuorum() {
-        long current = state.quorumDeadlineNanos();
-        unconfirmedTicks = current == deadlineNanos ? unconfirmedTicks + 1 : 0;
-        deadlineNanos = current;
-        return current != Long.MAX_VALUE
+        Fence current = state.fence();
+        unconfirmedTicks = current.deadlineNanos() == deadlineNanos ? unconfirmedTicks + 1 : 0;
+        deadlineNanos = current.deadlineNanos();
+        return !current.isOnlyVoter()
                 && raft.transferee() == 0
                 && unconfirmedTicks > JITTER_TICKS
                 && unconfirmedTicks <= JITTER_TICKS + graceTicks

@@ -14,6 +14,7 @@ import org.pdtoolkit.kv.group.VoteRound.Kind;
 import org.pdtoolkit.kv.group.VoteRound.Result;
 import org.pdtoolkit.kv.group.VoteRound.Vote;
 import org.pdtoolkit.member.disk.RaftLog;
+import org.pdtoolkit.member.fence.VoterPromise;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 import org.pdtoolkit.raft.RaftNode;

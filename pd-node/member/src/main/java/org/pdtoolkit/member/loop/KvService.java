@@ -221,7 +221,7 @@ public final class KvService implements EtcdKv {
                 apply.offer(
                         () -> {
                             // A leader that has lost its quorum must not keep leases alive.
-                            if (context.now() > state.quorumDeadlineNanos()) {
+                            if (!state.fence().holdsAt(context.now())) {
                                 answer.completeExceptionally(new KvException(KvError.NOT_LEADER));
                                 return;
                             }

@@ -2,6 +2,7 @@ package org.pdtoolkit.member.loop;
 
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.pdtoolkit.member.fence.FenceContext;
 import org.pdtoolkit.member.start.RuntimeOptions;
 
 /**
@@ -19,7 +20,14 @@ public record NodeContext(
         SplittableRandom random,
         Consumer<Throwable> onFatal,
         Timings timings,
-        RoundTrips peers) {
+        RoundTrips peers)
+        implements FenceContext {
+    @Override
+    public void after(int millis, Runnable task) {
+        environment.workers().after(millis, task);
+    }
+
+    @Override
     public long now() {
         return environment.monotonicNanos();
     }

@@ -2,6 +2,7 @@ package org.pdtoolkit.member.loop;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.pdtoolkit.member.fence.FenceHeartbeats;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 

@@ -9,6 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.kv.group.Fence;
+import org.pdtoolkit.member.fence.FenceHeartbeats;
+import org.pdtoolkit.member.fence.VoterPromise;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.peer.PeerNetwork;
 import org.pdtoolkit.member.start.RuntimeOptions;
@@ -88,11 +91,11 @@ class FenceHeartbeatsTest {
         acknowledge(earlier, 2, TERM);
         fence.setPromise(2, 5_000);
         acknowledge(earlier, 3, TERM);
-        assertEquals(100 + 100_000_000, state.quorumDeadlineNanos());
+        assertEquals(100 + 100_000_000, state.fence().deadlineNanos());
         Message later = heartbeatAt(200);
         acknowledge(later, 2, TERM);
         acknowledge(later, 3, TERM);
-        assertEquals(200 + FENCE, state.quorumDeadlineNanos());
+        assertEquals(200 + FENCE, state.fence().deadlineNanos());
     }
 
     @Test
@@ -104,12 +107,12 @@ class FenceHeartbeatsTest {
         acknowledge(second, 2, TERM);
         acknowledge(second, 9, TERM);
         acknowledge(second, 3, TERM - 1);
-        assertEquals(FENCE, state.quorumDeadlineNanos());
+        assertEquals(FENCE, state.fence().deadlineNanos());
         acknowledge(first, 3, TERM);
-        assertEquals(100 + FENCE, state.quorumDeadlineNanos());
+        assertEquals(100 + FENCE, state.fence().deadlineNanos());
         acknowledge(second, 4, TERM);
         acknowledge(first, 4, TERM);
-        assertEquals(200 + FENCE, state.quorumDeadlineNanos());
+        assertEquals(200 + FENCE, state.fence().deadlineNanos());
     }
 
     @Test
@@ -117,9 +120,9 @@ class FenceHeartbeatsTest {
         lead(new ConfState(List.of(1L, 2L), List.of(1L, 3L), List.of(), List.of(), true));
         Message heartbeat = heartbeatAt(100);
         acknowledge(heartbeat, 2, TERM);
-        assertEquals(FENCE, state.quorumDeadlineNanos());
+        assertEquals(FENCE, state.fence().deadlineNanos());
         acknowledge(heartbeat, 3, TERM);
-        assertEquals(100 + FENCE, state.quorumDeadlineNanos());
+        assertEquals(100 + FENCE, state.fence().deadlineNanos());
     }
 
     @Test
@@ -138,10 +141,10 @@ class FenceHeartbeatsTest {
     void aLateResponseDoesNotOpenAClosedFence() {
         lead(voters(1L, 2L));
         Message heartbeat = heartbeatAt(100);
-        state.quorumDeadlineNanos(Long.MIN_VALUE);
+        state.fence(Fence.CLOSED);
         acknowledge(heartbeat, 2, TERM);
         fence.onMembersChanged(voters(1L));
-        assertEquals(Long.MIN_VALUE, state.quorumDeadlineNanos());
+        assertEquals(Long.MIN_VALUE, state.fence().deadlineNanos());
     }
 
     @Test
@@ -149,13 +152,13 @@ class FenceHeartbeatsTest {
         lead(voters(1L));
         fence.onMembersChanged(
                 new ConfState(List.of(1L), List.of(), List.of(2L), List.of(), false));
-        assertEquals(Long.MAX_VALUE, state.quorumDeadlineNanos());
+        assertEquals(Long.MAX_VALUE, state.fence().deadlineNanos());
         now = 1_000;
         fence.setPromise(2, 300);
         fence.onMembersChanged(voters(1L, 2L));
-        assertEquals(1_000 + 300_000_000, state.quorumDeadlineNanos());
+        assertEquals(1_000 + 300_000_000, state.fence().deadlineNanos());
         fence.onMembersChanged(voters(1L));
-        assertEquals(Long.MAX_VALUE, state.quorumDeadlineNanos());
+        assertEquals(Long.MAX_VALUE, state.fence().deadlineNanos());
     }
 
     @Test

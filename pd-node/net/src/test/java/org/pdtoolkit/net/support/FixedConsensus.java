@@ -3,6 +3,7 @@ package org.pdtoolkit.net.support;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.kv.group.Member;
 
 /** A stub {@link Consensus} whose state is set by the test. */
@@ -50,8 +51,8 @@ public final class FixedConsensus implements Consensus {
     }
 
     @Override
-    public long quorumDeadlineNanos() {
-        return Long.MAX_VALUE;
+    public Fence fence() {
+        return Fence.ONLY_VOTER;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.pdtoolkit.placement.election;
 
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.placement.TimeSource;
 
 /**
@@ -31,18 +32,18 @@ public final class LeaderFence {
      * earlier pause of this thread is detected.
      */
     public boolean holds(LeaderTerm term) {
-        long quorumDeadline = consensus.quorumDeadlineNanos();
+        Fence fence = consensus.fence();
         long diskDeadline = consensus.diskDeadlineNanos();
         if (term.ended() || consensus.term() != term.raftTerm()) {
             return false;
         }
-        if (quorumDeadline == Long.MAX_VALUE) {
+        if (fence.isOnlyVoter()) {
             return true; // No other member could take over from a stalled disk.
         }
         long now = time.monotonicNanos();
         // Compare directly instead of subtracting, because a deadline of MIN_VALUE means "expired".
         // This is safe because the clock wraps only after 292 years.
-        return now <= quorumDeadline && now <= diskDeadline;
+        return fence.holdsAt(now) && now <= diskDeadline;
     }
 
     /**
@@ -50,13 +51,13 @@ public final class LeaderFence {
      * no other leader can exist.
      */
     public boolean isConfirmedRaftLeader() {
-        long quorumDeadline = consensus.quorumDeadlineNanos();
-        return consensus.leading() && time.monotonicNanos() <= quorumDeadline;
+        Fence fence = consensus.fence();
+        return consensus.leading() && fence.holdsAt(time.monotonicNanos());
     }
 
     /** Returns whether this member leads as the only voter, so that no other can replace it. */
     boolean isOnlyVoter() {
-        return consensus.quorumDeadlineNanos() == Long.MAX_VALUE;
+        return consensus.fence().isOnlyVoter();
     }
 
     public boolean diskResponds() {

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.TimeSource;
 
@@ -46,10 +47,10 @@ class LeaderFenceTest {
                 }
 
                 @Override
-                public long quorumDeadlineNanos() {
+                public Fence fence() {
                     long deadline = quorumDeadline;
                     meanwhile.run();
-                    return deadline;
+                    return new Fence(deadline);
                 }
 
                 @Override

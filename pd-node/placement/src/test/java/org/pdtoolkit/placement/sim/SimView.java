@@ -3,6 +3,7 @@ package org.pdtoolkit.placement.sim;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 
@@ -125,8 +126,8 @@ public final class SimView implements Consensus {
     }
 
     @Override
-    public long quorumDeadlineNanos() {
-        return quorumDeadlineNanos;
+    public Fence fence() {
+        return new Fence(quorumDeadlineNanos);
     }
 
     @Override

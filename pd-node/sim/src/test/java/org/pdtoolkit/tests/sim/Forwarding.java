@@ -11,6 +11,7 @@ import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.WatchListener;
 import org.pdtoolkit.kv.WatchRequest;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.storage.HardState;
 import org.pdtoolkit.storage.LogRecord;
@@ -217,8 +218,8 @@ final class Forwarding {
         }
 
         @Override
-        public long quorumDeadlineNanos() {
-            return inner.quorumDeadlineNanos();
+        public Fence fence() {
+            return inner.fence();
         }
 
         @Override

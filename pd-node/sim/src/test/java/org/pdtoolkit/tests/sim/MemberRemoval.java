@@ -103,10 +103,7 @@ final class MemberRemoval implements Scenario {
         cluster.nodes.forEach(node -> cluster.network.cut(leader, node, 200 * World.MILLI));
         cluster.await(() -> view.members().size() < fault.voters);
         world.afterEvent(
-                () ->
-                        world.check(
-                                view.quorumDeadlineNanos() == Long.MIN_VALUE,
-                                "the removed leader may serve again"));
+                () -> world.check(view.fence().isClosed(), "the removed leader may serve again"));
     }
 
     private void staleList() {

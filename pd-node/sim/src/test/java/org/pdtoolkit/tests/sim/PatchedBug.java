@@ -15,7 +15,7 @@ enum PatchedBug {
                     "election/LeaderElection.java",
                     "stepDown(StepDownReason.HAND_OVER);",
                     "attempt++;"),
-            member("loop/ConsensusLoop.java", "state.quorumDeadlineNanos(Long.MIN_VALUE);", ""),
+            member("loop/ConsensusLoop.java", "state.fence(Fence.CLOSED);", ""),
             member("loop/ConsensusLoop.java", "LEADER && transfer == null", "LEADER")),
 
     /** The bug: a stalled leader revokes a lease that its successor has renewed. */
@@ -118,7 +118,7 @@ enum PatchedBug {
 
     /** The bug: a restarted voter withholds its vote only as long as its new settings say. */
     PROMISE_FORGOTTEN_AT_RESTART(
-            member("loop/VoterPromise.java", "inheritedNanos = endNanos;", "")),
+            member("fence/VoterPromise.java", "inheritedNanos = endNanos;", "")),
     /** The bug: a restarted voter takes its role from a state that predates its promotion. */
     PROMOTION_FORGOTTEN_AT_RESTART(member("GroupView.java", "promotedInLog = promoted;", "")) {
         @Override

@@ -9,6 +9,7 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.group.Consensus;
+import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.Batch;
 import org.pdtoolkit.storage.HardState;
@@ -171,8 +172,8 @@ enum PlantedBug implements Mutation {
         public Consensus placement(Consensus real) {
             return new Forwarding.View(real) {
                 @Override
-                public long quorumDeadlineNanos() {
-                    return Long.MAX_VALUE;
+                public Fence fence() {
+                    return Fence.ONLY_VOTER;
                 }
             };
         }
@@ -186,9 +187,10 @@ enum PlantedBug implements Mutation {
         public Consensus placement(Consensus real) {
             return new Forwarding.View(real) {
                 @Override
-                public long quorumDeadlineNanos() {
-                    long deadline = inner.quorumDeadlineNanos();
-                    return deadline == Long.MIN_VALUE ? deadline : deadline + FENCE_EXCESS;
+                public Fence fence() {
+                    long deadline = inner.fence().deadlineNanos();
+                    return new Fence(
+                            deadline == Long.MIN_VALUE ? deadline : deadline + FENCE_EXCESS);
                 }
             };
         }

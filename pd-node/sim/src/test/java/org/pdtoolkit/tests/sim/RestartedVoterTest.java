@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.member.start.PromiseFile;
+import org.pdtoolkit.member.fence.PromiseFile;
 import org.pdtoolkit.storage.support.DurableFiles;
 
 /**

@@ -1,4 +1,4 @@
-package org.pdtoolkit.member.loop;
+package org.pdtoolkit.member.fence;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.peer.PeerNetwork;
 import org.pdtoolkit.raft.ConfState;
@@ -22,7 +23,7 @@ import org.pdtoolkit.raft.MessageType;
  *
  * <p>Thread-safe.
  */
-final class FenceHeartbeats {
+public final class FenceHeartbeats {
     /** A marker byte and the send time. The core ignores a context that is not 8 bytes long. */
     private static final int CONTEXT_BYTES = 1 + Long.BYTES;
 
@@ -30,14 +31,14 @@ final class FenceHeartbeats {
 
     /**
      * The rejectHint of a response from a voter that must not get the leadership, because it
-     * reaches no quorum or is slow ({@link StallDetector}). Earlier versions ignore it.
+     * reaches no quorum or is slow ({@code StallDetector}). Earlier versions ignore it.
      */
     private static final long CUT_OFF = 1;
 
     /** The rejectHint of a voter that could win an election, but lacks the leader's regions. */
     private static final long NO_REGIONS = 2;
 
-    private final NodeContext context;
+    private final FenceContext context;
     private final long self;
     private final GroupState state;
     private final PeerNetwork transport;
@@ -62,8 +63,8 @@ final class FenceHeartbeats {
     /**
      * @param onReopened runs when a quorum responds after the deadline had passed; must not block
      */
-    FenceHeartbeats(
-            NodeContext context,
+    public FenceHeartbeats(
+            FenceContext context,
             long self,
             GroupState state,
             PeerNetwork transport,
@@ -78,20 +79,20 @@ final class FenceHeartbeats {
     }
 
     /** Returns whether {@code message} is a fence heartbeat or the response to one. */
-    static boolean matches(Message message) {
+    public static boolean matches(Message message) {
         return (message.type() == MessageType.HEARTBEAT
                         || message.type() == MessageType.HEARTBEAT_RESP)
                 && message.context().length == CONTEXT_BYTES
                 && message.context()[0] == MARKER;
     }
 
-    synchronized void setPromise(long peer, int millis) {
+    public synchronized void setPromise(long peer, int millis) {
         long before = fenceNanos();
         promises.put(peer, millis);
         noteGrowth(before);
     }
 
-    synchronized void forgetPromise(long peer) {
+    public synchronized void forgetPromise(long peer) {
         long before = fenceNanos();
         promises.remove(peer);
         noteGrowth(before);
@@ -121,21 +122,21 @@ final class FenceHeartbeats {
      *
      * @param confirmedNanos the send time of a message that a quorum has acknowledged
      */
-    synchronized void open(long leaderTerm, ConfState current, long confirmedNanos) {
+    public synchronized void open(long leaderTerm, ConfState current, long confirmedNanos) {
         term = leaderTerm;
         acknowledged.clear();
         setMembers(current);
-        state.quorumDeadlineNanos(isOnlyVoter() ? Long.MAX_VALUE : deadlineAfter(confirmedNanos));
+        state.fence(isOnlyVoter() ? Fence.ONLY_VOTER : new Fence(deadlineAfter(confirmedNanos)));
     }
 
     /** Applies a membership change. Call on the consensus thread, before it proposes the next. */
-    synchronized void onMembersChanged(ConfState current) {
+    public synchronized void onMembersChanged(ConfState current) {
         setMembers(current);
         if (isOnlyVoter()) {
-            state.extendQuorumDeadline(term, Long.MAX_VALUE);
-        } else if (state.quorumDeadlineNanos() == Long.MAX_VALUE) {
+            state.extendFence(term, Fence.ONLY_VOTER);
+        } else if (state.fence().isOnlyVoter()) {
             // This member was the only voter until now, so it was the quorum.
-            state.quorumDeadlineNanos(context.now() + fenceNanos());
+            state.fence(new Fence(context.now() + fenceNanos()));
         }
     }
 
@@ -156,9 +157,9 @@ final class FenceHeartbeats {
      * Sends a heartbeat to the other voters if this member may serve as leader. A leader whose disk
      * hangs falls silent, so that the followers replace it.
      */
-    synchronized void send() {
+    public synchronized void send() {
         long now = context.now();
-        if (state.quorumDeadlineNanos() == Long.MIN_VALUE || now > state.diskDeadlineNanos()) {
+        if (state.fence().isClosed() || now > state.diskDeadlineNanos()) {
             return;
         }
         byte[] sent = ByteBuffer.allocate(CONTEXT_BYTES).put(MARKER).putLong(now).array();
@@ -174,12 +175,12 @@ final class FenceHeartbeats {
      *     leader must not count on this voter.
      * @return whether the message needs no further processing by the Raft core
      */
-    boolean receive(Message message, boolean working) {
+    public boolean receive(Message message, boolean working) {
         if (message.type() == MessageType.HEARTBEAT_RESP) {
             long now = context.now();
-            boolean lapsed = now > state.quorumDeadlineNanos();
+            boolean lapsed = !state.fence().holdsAt(now);
             onResponse(message);
-            if (lapsed && now <= state.quorumDeadlineNanos()) {
+            if (lapsed && state.fence().holdsAt(now)) {
                 onReopened.run();
             }
             return false;
@@ -224,7 +225,7 @@ final class FenceHeartbeats {
             confirmed = Math.min(confirmed, confirmedBy(members.votersOutgoing()));
         }
         if (confirmed != Long.MIN_VALUE) {
-            state.extendQuorumDeadline(term, deadlineAfter(confirmed));
+            state.extendFence(term, new Fence(deadlineAfter(confirmed)));
         }
     }
 

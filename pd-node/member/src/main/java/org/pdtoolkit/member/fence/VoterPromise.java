@@ -1,4 +1,4 @@
-package org.pdtoolkit.member.loop;
+package org.pdtoolkit.member.fence;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,12 +68,12 @@ public final class VoterPromise {
         inheritedNanos = endNanos;
     }
 
-    synchronized boolean isInherited(long nowNanos) {
+    public synchronized boolean isInherited(long nowNanos) {
         return nowNanos < inheritedNanos;
     }
 
     /** Renews the promise after the Raft core has accepted a message from its leader. */
-    synchronized void follow(long newLeader, long term, long nowNanos) {
+    public synchronized void follow(long newLeader, long term, long nowNanos) {
         renew(nowNanos);
         leader = newLeader;
         leaderTerm = term;
@@ -84,7 +84,7 @@ public final class VoterPromise {
      *
      * @return false if the sender is not the followed leader, or this voter may have voted since
      */
-    synchronized boolean extend(long from, long term, long nowNanos) {
+    public synchronized boolean extend(long from, long term, long nowNanos) {
         if (leader == 0 || from != leader || term != leaderTerm) {
             return false;
         }
@@ -93,13 +93,13 @@ public final class VoterPromise {
     }
 
     /** Makes {@link #extend} fail if the Raft core no longer follows the same leader. */
-    synchronized void stopExtendingUnless(long currentLeader, long term) {
+    public synchronized void stopExtendingUnless(long currentLeader, long term) {
         if (currentLeader != leader || term != leaderTerm) {
             leader = 0;
         }
     }
 
-    synchronized long silentTicks() {
+    public synchronized long silentTicks() {
         return ticks;
     }
 
@@ -108,13 +108,13 @@ public final class VoterPromise {
      *
      * @return the deferred vote requests that may be processed now, as from {@link #due}
      */
-    synchronized List<Message> tick(long nowNanos) {
+    public synchronized List<Message> tick(long nowNanos) {
         ticks++;
         return due(nowNanos);
     }
 
     /** Removes and returns the deferred vote requests if this voter is allowed to vote again. */
-    synchronized List<Message> due(long nowNanos) {
+    public synchronized List<Message> due(long nowNanos) {
         if (withheld.isEmpty() || !isExpired(nowNanos)) {
             return List.of();
         }
@@ -123,7 +123,7 @@ public final class VoterPromise {
         return due;
     }
 
-    synchronized boolean hasDeferredRequests() {
+    public synchronized boolean hasDeferredRequests() {
         return !withheld.isEmpty();
     }
 
@@ -131,20 +131,20 @@ public final class VoterPromise {
      * Returns the earliest time at which this voter may vote again. Voting may resume later than
      * that, because a minimum number of ticks must also pass.
      */
-    synchronized long endNanos() {
+    public synchronized long endNanos() {
         return Math.max(heardNanos + timeoutNanos, inheritedNanos);
     }
 
-    synchronized long heardNanos() {
+    public synchronized long heardNanos() {
         return heardNanos;
     }
 
-    synchronized long silentMillis(long nowNanos) {
+    public synchronized long silentMillis(long nowNanos) {
         return (nowNanos - heardNanos) / 1_000_000L;
     }
 
     /** Returns whether this voter may vote. If so, {@link #extend} fails from now on. */
-    synchronized boolean isExpired(long nowNanos) {
+    public synchronized boolean isExpired(long nowNanos) {
         if (isInherited(nowNanos)) {
             return false;
         }
@@ -157,7 +157,7 @@ public final class VoterPromise {
     }
 
     /** Returns whether the message comes from the leader of this voter's current term. */
-    static boolean fromLeader(Message message, long leader, long term) {
+    public static boolean fromLeader(Message message, long leader, long term) {
         return message.from() == leader
                 && message.term() == term
                 && (message.type() == MessageType.HEARTBEAT
@@ -169,7 +169,7 @@ public final class VoterPromise {
      * Returns whether {@code message} may be passed to the core now. Otherwise the message is a
      * vote request, and is deferred until {@link #due} returns it.
      */
-    synchronized boolean admits(Message message, long nowNanos) {
+    public synchronized boolean admits(Message message, long nowNanos) {
         boolean asksForVote =
                 message.type() == MessageType.VOTE || message.type() == MessageType.PRE_VOTE;
         if (!asksForVote || message.isTransferCampaign() || isExpired(nowNanos)) {

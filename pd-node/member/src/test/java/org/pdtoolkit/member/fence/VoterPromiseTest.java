@@ -1,4 +1,4 @@
-package org.pdtoolkit.member.loop;
+package org.pdtoolkit.member.fence;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,4 +1,4 @@
-package org.pdtoolkit.member;
+package org.pdtoolkit.member.fence;
 
 import java.nio.file.Path;
 import java.util.Map;
@@ -10,9 +10,6 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.Membership;
-import org.pdtoolkit.member.loop.NodeContext;
-import org.pdtoolkit.member.loop.VoterPromise;
-import org.pdtoolkit.member.start.PromiseFile;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.storage.StorageException;
 
@@ -25,13 +22,13 @@ import org.pdtoolkit.storage.StorageException;
  *
  * <p>Thread-safe.
  */
-final class InheritedPromise {
+public final class InheritedPromise {
     private static final Logger LOG = LogManager.getLogger(InheritedPromise.class);
 
     /** Three quarters of the longest election timeout that any release accepts. */
     private static final long LONGEST_MILLIS = 37_500;
 
-    private final NodeContext context;
+    private final FenceContext context;
     private final PromiseFile file;
     private final long self;
     private final GroupState state;
@@ -49,8 +46,12 @@ final class InheritedPromise {
     /** Whether the file has this process's own period. */
     private volatile boolean settled = true;
 
-    InheritedPromise(
-            NodeContext context, Path dataDir, long self, GroupState state, Membership membership) {
+    public InheritedPromise(
+            FenceContext context,
+            Path dataDir,
+            long self,
+            GroupState state,
+            Membership membership) {
         this.context = context;
         this.file = new PromiseFile(dataDir);
         this.self = self;
@@ -62,7 +63,7 @@ final class InheritedPromise {
         startNanos = context.now();
     }
 
-    VoterPromise promise() {
+    public VoterPromise promise() {
         return promise;
     }
 
@@ -72,7 +73,7 @@ final class InheritedPromise {
      * @param fresh whether the log is empty
      * @param commit the stored commit index
      */
-    void start(boolean fresh, long commit) {
+    public void start(boolean fresh, long commit) {
         if (!fresh) {
             promise.renew(startNanos);
         }
@@ -92,12 +93,12 @@ final class InheritedPromise {
     }
 
     /** Records a peer's period, which its handshake gives less the margin for clock drift. */
-    void onAnnounced(long peer, int millis) {
+    public void onAnnounced(long peer, int millis) {
         peerMillis.merge(peer, (millis + 1L) * 100 / RuntimeOptions.ANNOUNCED_PERCENT, Math::max);
     }
 
     /** Takes the next step on the apply thread, which may block on files. */
-    void poll(Consumer<Runnable> applyThread) {
+    public void poll(Consumer<Runnable> applyThread) {
         if (!settled) {
             applyThread.accept(this::step);
         }

@@ -1,4 +1,4 @@
-package org.pdtoolkit.member.loop;
+package org.pdtoolkit.member.fence;
 
 import org.pdtoolkit.member.peer.MachineProbe;
 import org.pdtoolkit.member.peer.PeerNetwork;
@@ -13,7 +13,7 @@ import org.pdtoolkit.raft.Role;
  * <p>Not thread-safe; use only on the consensus thread.
  */
 final class LeaderProbe {
-    private final NodeContext context;
+    private final FenceContext context;
     private final RaftNode raft;
     private final PeerNetwork transport;
     private final VoterPromise promise;
@@ -25,7 +25,7 @@ final class LeaderProbe {
 
     private long startedNanos;
 
-    LeaderProbe(NodeContext context, RaftNode raft, PeerNetwork transport, VoterPromise promise) {
+    LeaderProbe(FenceContext context, RaftNode raft, PeerNetwork transport, VoterPromise promise) {
         this.context = context;
         this.raft = raft;
         this.transport = transport;

@@ -1,6 +1,7 @@
-package org.pdtoolkit.member.loop;
+package org.pdtoolkit.member.fence;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.member.peer.PeerNetwork;
@@ -39,12 +40,12 @@ public final class FastFailover {
     private static final long NONE = -1;
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
-    private final NodeContext context;
+    private final FenceContext context;
     private final RaftNode raft;
     private final PeerNetwork transport;
     private final VoterPromise promise;
     private final LeaderProbe probe;
-    private final StallDetector stalls;
+    private final BooleanSupplier slow;
     private final Runnable wake;
     private final long tickNanos;
 
@@ -60,21 +61,21 @@ public final class FastFailover {
     private boolean restarted;
 
     /**
-     * @param wake asks {@link ConsensusLoop} to call {@link #poll} soon; may run on any thread
+     * @param wake asks {@code ConsensusLoop} to call {@link #poll} soon; may run on any thread
      */
-    FastFailover(
-            NodeContext context,
+    public FastFailover(
+            FenceContext context,
             RaftNode raft,
             PeerNetwork transport,
             VoterPromise promise,
-            StallDetector stalls,
+            BooleanSupplier slow,
             Runnable wake) {
         this.context = context;
         this.raft = raft;
         this.transport = transport;
         this.promise = promise;
         this.probe = new LeaderProbe(context, raft, transport, promise);
-        this.stalls = stalls;
+        this.slow = slow;
         this.wake = wake;
         // Without pre-vote, a campaign would depose a leader that has not connected yet.
         this.restarted =
@@ -82,7 +83,7 @@ public final class FastFailover {
         this.tickNanos = context.options().tickMillis() * NANOS_PER_MILLI;
     }
 
-    void tick() {
+    public void tick() {
         probe.tick();
         if (restarted && !promise.isInherited(context.now())) {
             // If all members have restarted, no leader will come. A working leader has half an
@@ -99,7 +100,7 @@ public final class FastFailover {
      * Makes the Raft core forget its leader before it processes a vote request. Otherwise the core
      * would ignore the request because of its leader lease.
      */
-    void prepare(Message message) {
+    public void prepare(Message message) {
         boolean asksForVote =
                 message.type() == MessageType.VOTE || message.type() == MessageType.PRE_VOTE;
         if (asksForVote
@@ -125,7 +126,7 @@ public final class FastFailover {
      *
      * @return the deferred vote requests that may be processed now
      */
-    List<Message> poll() {
+    public List<Message> poll() {
         long now = context.now();
         List<Message> due = promise.due(now);
         if (due.isEmpty() && isCampaignScheduled()) {
@@ -159,14 +160,14 @@ public final class FastFailover {
     }
 
     /** Returns whether this member is slow, and so leaves the election to the other voters. */
-    boolean defersToOthers() {
-        return stalls.isSlow()
+    public boolean defersToOthers() {
+        return slow.getAsBoolean()
                 && promise.silentTicks()
                         < (long) SLOW_MEMBER_TIMEOUTS * context.options().electionTicks()
                 && raft.status().confState().voters().size() > 1;
     }
 
-    boolean isLeaderGone() {
+    public boolean isLeaderGone() {
         return hasLeaderExited() || probe.isMachineLost();
     }
 
@@ -183,7 +184,7 @@ public final class FastFailover {
         long pause = nanos - now;
         if (pause > 0 && pause < tickNanos) {
             long millis = (pause + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI;
-            context.environment().workers().after((int) millis, wake);
+            context.after((int) millis, wake);
         }
     }
 }
