@@ -13,7 +13,6 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.member.disk.RaftLog;
 import org.pdtoolkit.member.fence.FastFailover;
 import org.pdtoolkit.member.fence.FenceHeartbeats;
@@ -39,7 +38,6 @@ import org.pdtoolkit.raft.RaftNode;
 import org.pdtoolkit.raft.ReadState;
 import org.pdtoolkit.raft.Ready;
 import org.pdtoolkit.raft.Role;
-import org.pdtoolkit.raft.Status;
 
 /**
  * The consensus thread, which is the only user of the Raft core and the log.
@@ -79,23 +77,14 @@ public final class ConsensusLoop implements Worker {
     private final FollowerProgress followers;
     private final HistoryProposal history;
     private final ElectionTrace trace;
+    private final LeaderHandover handover;
 
     private final Set<CompletableFuture<Void>> transfers = ConcurrentHashMap.newKeySet();
     private volatile boolean running = true;
     private volatile Runnable onElection = () -> {};
 
-    private Transfer transfer;
-
     /** When this member won the current term, taken before it sent any message as leader. */
     private long electedNanos;
-
-    /** Whether this member is the leader and its own removal is committed. */
-    private boolean leaving;
-
-    /**
-     * Whether this leader's removal has taken effect. It may still vote but must not act as leader.
-     */
-    private boolean removed;
 
     /** When this thread last processed a tick. */
     private volatile long tickedNanos;
@@ -103,12 +92,7 @@ public final class ConsensusLoop implements Worker {
     /** Whether a received snapshot is being installed, which has no time limit. */
     private volatile boolean installing;
 
-    /** Whether a membership change has just made this member the only voter. */
-    private boolean alone;
-
     private record SnapshotReport(long peer, boolean success) {}
-
-    private record Transfer(CompletableFuture<Void> done, int[] ticksLeft) {}
 
     /**
      * @param promise keeps this member from voting shortly after a leader's heartbeat; must already
@@ -137,6 +121,14 @@ public final class ConsensusLoop implements Worker {
         this.forwarded = new ForwardedProposals(context, raft, proposals, FORWARDED_MAX);
         this.followers = new FollowerProgress(context, raft, state);
         this.trace = new ElectionTrace(raft.id(), context::now, promise, apply::nameOf);
+        this.handover =
+                new LeaderHandover(
+                        raft,
+                        state,
+                        followers,
+                        apply::nameOf,
+                        options.electionTicks(),
+                        this::stepNow);
         this.reads = new ReadRounds(context, raft);
         this.history = new HistoryProposal(state, log, apply.history().proposalIndex());
         this.fence =
@@ -210,7 +202,7 @@ public final class ConsensusLoop implements Worker {
         CompletableFuture<Void> done = new CompletableFuture<>();
         transfers.add(done);
         done.whenComplete((result, failure) -> transfers.remove(done));
-        if (!mailbox.offer(() -> startTransfer(target, done))) {
+        if (!mailbox.offer(() -> handover.startTransfer(target, done))) {
             done.completeExceptionally(new KvException(KvError.TOO_MANY_REQUESTS));
         } else if (!running) {
             done.completeExceptionally(new KvException(KvError.STOPPED));
@@ -230,11 +222,6 @@ public final class ConsensusLoop implements Worker {
 
     public StallDetector stalls() {
         return stalls;
-    }
-
-    /** Runs {@code task} on the consensus thread. Returns false if the mailbox is full. */
-    boolean post(Runnable task) {
-        return mailbox.offer(task);
     }
 
     /** Records how long the peer refuses to vote after a heartbeat; each member has its own. */
@@ -346,24 +333,9 @@ public final class ConsensusLoop implements Worker {
             if (state.diskDeadlineNanos() - now < options.diskFenceNanos() / 2) {
                 persist(HardState.EMPTY, List.of(), true);
             }
-            transferIfStuck();
+            handover.transferIfStuck(stalls);
         }
-        if (transfer != null && --transfer.ticksLeft()[0] <= 0) {
-            endTerm();
-            transfer.done().completeExceptionally(new KvException(KvError.TIMEOUT));
-            transfer = null;
-        }
-    }
-
-    /** Transfers leadership away from a stuck member, if a voter would do better. */
-    private void transferIfStuck() {
-        Status.PeerProgress heir = stalls.isStuck() && mayLead() ? followers.steadyHeir() : null;
-        if (stalls.isTransferDue(heir == null ? 0 : heir.id())) {
-            LOG.warn(
-                    "this leader is stuck, transferring leadership: to={}",
-                    apply.nameOf(heir.id()));
-            startTransfer(heir.id(), new CompletableFuture<>());
-        }
+        handover.tick();
     }
 
     private void pollFailover() {
@@ -373,25 +345,6 @@ public final class ConsensusLoop implements Worker {
     private void prepareAndStep(Message request) {
         succession.prepare(request);
         stepNow(request);
-    }
-
-    /**
-     * Steps down by raising the term. A TimeoutNow message may still be in the socket buffer of a
-     * paused member, which would campaign when it resumes. The higher term invalidates that
-     * message.
-     */
-    private void endTerm() {
-        if (raft.role() == Role.LEADER) {
-            // Fake a higher-term message from a current voter, as this member may have been
-            // removed.
-            long voter = raft.status().confState().voters().get(0);
-            stepNow(
-                    Message.builder(MessageType.APP_RESP)
-                            .from(voter)
-                            .to(raft.id())
-                            .term(raft.term() + 1)
-                            .build());
-        }
     }
 
     private void onMessage(Message message) {
@@ -411,7 +364,7 @@ public final class ConsensusLoop implements Worker {
             pollFailover();
             return;
         }
-        if (removed && message.type() == MessageType.PROP) {
+        if (handover.isRemoved() && message.type() == MessageType.PROP) {
             // Return the proposal to its sender, which will learn who the next leader is. This
             // removed member never will.
             transport.send(List.of(message.toBuilder().to(message.from()).build()));
@@ -458,36 +411,9 @@ public final class ConsensusLoop implements Worker {
      */
     private void noteLostLeadership(boolean led) {
         if (led && raft.role() != Role.LEADER) {
-            closeFence();
+            handover.closeFence();
             promise.renew(context.now());
         }
-    }
-
-    private void startTransfer(long target, CompletableFuture<Void> done) {
-        if (raft.role() != Role.LEADER) {
-            done.completeExceptionally(new KvException(KvError.NOT_LEADER));
-        } else if (target == raft.id()) {
-            done.complete(null);
-        } else if (state.isPeerCutOff(target)) {
-            done.completeExceptionally(new KvException(KvError.BAD_TRANSFEREE));
-        } else {
-            raft.transferLeader(target);
-            // Check for 0 separately: transferee() also returns 0 when no transfer is in progress.
-            if (target == 0 || raft.transferee() != target) {
-                done.completeExceptionally(new KvException(KvError.BAD_TRANSFEREE));
-                return;
-            }
-            if (transfer != null) {
-                transfer.done().completeExceptionally(new KvException(KvError.LEADER_CHANGED));
-            }
-            transfer = new Transfer(done, new int[] {options.electionTicks() + 1});
-            // Stop serving now: once the next Ready sends TimeoutNow, another member may be leader.
-            closeFence();
-        }
-    }
-
-    private void closeFence() {
-        state.fence(Fence.CLOSED);
     }
 
     private void handle(Ready ready) {
@@ -500,12 +426,7 @@ public final class ConsensusLoop implements Worker {
         if (ready.softState() != null) {
             onSoftState();
         }
-        boolean leader = raft.role() == Role.LEADER;
-        if (leader && MemberChange.removes(raft.id(), ready.committedEntries())) {
-            // Stop serving now: once the removal is announced below, another member may be leader.
-            leaving = true;
-            closeFence();
-        }
+        handover.beforeReady(ready);
         if (!ready.snapshot().isEmpty()) {
             history.clear();
         }
@@ -538,19 +459,7 @@ public final class ConsensusLoop implements Worker {
             }
         }
         raft.advance();
-        if (leaving
-                && raft.role() == Role.LEADER
-                && !raft.status().confState().contains(raft.id())) {
-            removed = true;
-            leave();
-        }
-        leaving = false;
-        if (alone && raft.leader() == 0) {
-            // The only voter can campaign at once. It need not wait out its no-vote period
-            // (VoterPromise): a removed leader stops serving before it announces its removal.
-            raft.campaign();
-        }
-        alone = false;
+        handover.afterReady();
         noteSoftState();
     }
 
@@ -609,18 +518,11 @@ public final class ConsensusLoop implements Worker {
                     raft.term(),
                     raft.role());
         }
-        if (transfer != null && raft.role() != Role.LEADER && raft.leader() != 0) {
-            transfer.done().complete(null);
-            transfer = null;
-        }
+        handover.onSoftState();
         if (raft.role() == Role.CANDIDATE || raft.role() == Role.LEADER) {
             onElection.run();
         }
         apply.execute(apply::refreshLeases);
-    }
-
-    private boolean mayLead() {
-        return raft.role() == Role.LEADER && transfer == null && !leaving && !removed;
     }
 
     /**
@@ -628,7 +530,7 @@ public final class ConsensusLoop implements Worker {
      * election, which confirms leadership sooner than the first heartbeat round.
      */
     private void openFence() {
-        if (mayLead() && state.fence().isClosed()) {
+        if (handover.mayLead() && state.fence().isClosed()) {
             fence.open(raft.term(), raft.status().confState(), electedNanos);
             apply.execute(onElection);
         }
@@ -674,23 +576,6 @@ public final class ConsensusLoop implements Worker {
             }
         }
         fence.onMembersChanged(members);
-        alone = members.voters().equals(List.of(raft.id())) && members.votersOutgoing().isEmpty();
-    }
-
-    /** Transfers leadership from this removed leader to its successor. */
-    private void leave() {
-
-        Status.PeerProgress heir = followers.heir();
-        if (heir == null) {
-            endTerm();
-            return;
-        }
-        LOG.info(
-                "this leader was removed, transferring leadership: to={}", apply.nameOf(heir.id()));
-        startTransfer(heir.id(), new CompletableFuture<>());
-        if (transfer == null) {
-            // The transfer could not start, so step down directly.
-            endTerm();
-        }
+        handover.onMembersChanged(members);
     }
 }

@@ -15,8 +15,8 @@ enum PatchedBug {
                     "election/LeaderElection.java",
                     "stepDown(StepDownReason.HAND_OVER);",
                     "attempt++;"),
-            member("loop/ConsensusLoop.java", "state.fence(Fence.CLOSED);", ""),
-            member("loop/ConsensusLoop.java", "LEADER && transfer == null", "LEADER")),
+            member("loop/LeaderHandover.java", "state.fence(Fence.CLOSED);", ""),
+            member("loop/LeaderHandover.java", "LEADER && transfer == null", "LEADER")),
 
     /** The bug: a stalled leader revokes a lease that its successor has renewed. */
     LEASE_ENDED_BY_AN_EARLIER_TERM(
@@ -108,8 +108,8 @@ enum PatchedBug {
     /** The bug: a removed leader keeps its term after a failed transfer, and serves again. */
     REMOVED_LEADER_RESUMES(
             "may serve again",
-            member("loop/ConsensusLoop.java", " && !leaving && !removed", " && !leaving"),
-            member("loop/ConsensusLoop.java", ".from(voter)", ".from(raft.id())")) {
+            member("loop/LeaderHandover.java", " && !leaving && !removed", " && !leaving"),
+            member("loop/LeaderHandover.java", ".from(voter)", ".from(raft.id())")) {
         @Override
         Scenario scenario(long seed) {
             return new MemberRemoval(seed, MemberRemoval.Fault.FAILED_TRANSFER);
@@ -128,7 +128,7 @@ enum PatchedBug {
     },
     /** The bug: a leader keeps serving requests after it has been removed from the cluster. */
     REMOVED_LEADER_GOES_ON(
-            member("loop/ConsensusLoop.java", "leaving = true;\n            closeFence();\n", ""),
+            member("loop/LeaderHandover.java", "leaving = true;\n            closeFence();\n", ""),
             member(
                     "RemovalShutdown.java",
                     "sinceNanos.compareAndSet(0, context.now() | 1)",
