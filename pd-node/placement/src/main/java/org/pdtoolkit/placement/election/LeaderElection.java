@@ -154,6 +154,7 @@ public final class LeaderElection {
     /** Steps down, revokes the lease and stops the loop. */
     public void stop() {
         if (term != null) {
+            entered.forEach(LeaderService::prepareHandover);
             stepDown(StepDownReason.STOPPING);
         }
         attempt++;
@@ -578,6 +579,7 @@ public final class LeaderElection {
         }
         // Keep serving until the transfer reason is committed, so that the next leader can read it.
         savingTransferReason = true;
+        entered.forEach(LeaderService::prepareHandover);
         kv.txn(
                 term,
                 List.of(),

@@ -54,7 +54,10 @@ public interface LeaderService {
         return null;
     }
 
-    /** Returns whether the start has to wait for the regions on this member's disk. */
+    /** Called while the leader still serves, just before it hands over or stops. */
+    default void prepareHandover() {}
+
+    /** Returns whether the start waits only for the regions on this member's disk. */
     default boolean isLoadingRegions() {
         return false;
     }

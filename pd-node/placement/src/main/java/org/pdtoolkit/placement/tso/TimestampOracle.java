@@ -37,10 +37,7 @@ public final class TimestampOracle {
     /** Upper bound of all allocated timestamps. Only increases. */
     private volatile long last;
 
-    /**
-     * Exclusive upper bound of the physical part. Only increases. Written only by the "cluster"
-     * thread.
-     */
+    /** Exclusive upper bound of the physical part. Written only by the "cluster" thread. */
     private volatile long limitMillis;
 
     /**
@@ -107,6 +104,18 @@ public final class TimestampOracle {
     private long next(long before) {
         long near = (before & ~suffixMask) | suffix;
         return near > before ? near : near + suffixMask + 1;
+    }
+
+    /**
+     * Lowers the exclusive upper bound of the physical part.
+     *
+     * @return a bound that also covers an allocation which has read the old one
+     */
+    long shrink(long newLimitMillis) {
+        limitMillis = Math.min(limitMillis, newLimitMillis);
+        // Such an allocation has read the present value of "last", and takes at most the next
+        // millisecond.
+        return Math.max(limitMillis, nextMillis() + 2);
     }
 
     /** Raises the exclusive upper bound of the physical part. */

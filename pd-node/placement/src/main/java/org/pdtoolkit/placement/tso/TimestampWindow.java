@@ -286,6 +286,21 @@ public final class TimestampWindow implements LeaderService {
                 (jump, offset) -> events.accept(new PlacementEvent.ClockJump(jump, offset)));
     }
 
+    /**
+     * Gives back the unused part of the window, so that the successor's physical part neither jumps
+     * nor stands still. The oracle is limited first, which makes every outcome of the write safe.
+     */
+    @Override
+    public void prepareHandover() {
+        if (oracle == null || saving) {
+            return;
+        }
+        long limit = oracle.shrink(oracle.nextMillis() + FIRST_ROOM_NANOS / NANOS_PER_MILLI);
+        endNanos = Math.min(endNanos, (limit + GUARD_MILLIS) * NANOS_PER_MILLI);
+        // If this member keeps leading, a later tick extends the window again.
+        extend(endNanos, failure -> nextSaveNanos = time.monotonicNanos() + RETRY_NANOS);
+    }
+
     @Override
     public void endTerm() {
         term = null;

@@ -584,4 +584,25 @@ class TimestampsTest {
             cluster.run(10 * MILLI);
         }
     }
+
+    /** TiDB derives the timestamp of a stale read from the last one and the time since then. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 11, 40})
+    void thePhysicalPartFollowsTheClockThroughTransfers(int stepsBetween) {
+        SimCluster cluster = SimCluster.serving();
+        long last = 0;
+        for (int i = 0; i < 12; i++) {
+            SimNode next = cluster.node((i + 1) % 3 + 1);
+            CompletableFuture<Void> moved =
+                    cluster.node(i % 3 + 1).driver().transferLeader("pd" + ((i + 1) % 3 + 1));
+            cluster.await(() -> moved.isDone() && next.driver().serving());
+            for (int step = 0; step < stepsBetween; step++) {
+                assertTrue(next.driver().allocateTimestamps(1) > last);
+                long lead = physical(next) - next.wall();
+                assertTrue(Math.abs(lead) <= 100, "transfer " + i + " leads by " + lead);
+                cluster.run(100 * MILLI);
+                last = next.driver().allocateTimestamps(1);
+            }
+        }
+    }
 }

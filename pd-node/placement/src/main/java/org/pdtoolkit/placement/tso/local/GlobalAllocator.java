@@ -204,6 +204,13 @@ public final class GlobalAllocator implements LeaderService {
     }
 
     @Override
+    public void prepareHandover() {
+        if (standalone) {
+            window.prepareHandover();
+        }
+    }
+
+    @Override
     public void endTerm() {
         standalone = false;
         term = null;
