@@ -19,6 +19,13 @@ public interface PdCluster {
     /** Returns whether the cluster is bootstrapped and running on this leader. */
     boolean bootstrapped();
 
+    /**
+     * Like {@link #bootstrapped}, but also true while this leader has only the cluster's records.
+     */
+    default boolean bootstrappedWithoutRegions() {
+        return bootstrapped();
+    }
+
     /** Returns the bootstrap time in Unix nanoseconds, or 0 if not bootstrapped. */
     long bootstrapTimeNanos();
 

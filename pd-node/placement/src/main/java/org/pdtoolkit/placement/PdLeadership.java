@@ -27,12 +27,16 @@ public interface PdLeadership {
     }
 
     /**
-     * Returns this member while it leads, but still loads its regions. It then serves timestamps,
-     * ids, resource groups and MetaStorage, although {@link #serving} is false and {@link #leader}
-     * is empty.
+     * Returns this member while it leads, but still loads its regions. It then serves the calls
+     * that need no region, although {@link #serving} is false and {@link #leader} is empty.
      */
     default Optional<Member> loadingLeader() {
         return Optional.empty();
+    }
+
+    /** Returns a future that is incomplete while this member leads and loads its regions. */
+    default CompletableFuture<Void> endOfLoad() {
+        return CompletableFuture.completedFuture(null);
     }
 
     /** Returns whether this node may serve the calls that need no region. */

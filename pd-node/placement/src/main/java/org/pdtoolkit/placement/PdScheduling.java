@@ -44,8 +44,8 @@ public interface PdScheduling {
     void validate(Map<String, Optional<Bytes>> writes);
 
     /**
-     * Returns the persisted cluster metadata; empty while this member is not scheduling the
-     * cluster.
+     * Returns the persisted cluster metadata; empty unless this member schedules the cluster, or
+     * leads and loads its regions.
      */
     Records records();
 

@@ -261,7 +261,7 @@ final class ClusterWiring implements Wiring {
     }
 
     boolean hasLoadedStoredRegions() {
-        return !cluster.isLoadingRegions();
+        return cluster.hasLoadedRegions();
     }
 
     /** Reads from this member's replica of the store whether the cluster is bootstrapped. */

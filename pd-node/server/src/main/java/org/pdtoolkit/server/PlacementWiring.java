@@ -180,7 +180,7 @@ final class PlacementWiring implements Wiring {
     }
 
     CallAdmission admission() {
-        return CallAdmission.of(driver, driver, change::awaitLeader);
+        return CallAdmission.of(driver, driver, change);
     }
 
     TsoCalls timestamps() {

@@ -73,6 +73,11 @@ public enum ErrorCatalogue implements ErrorRow {
             grpc(Status.Code.UNAVAILABLE, 503),
             "not leader and follower handling not allowed",
             "send the request to the leader, or set pd-allow-follower-handle"),
+    LOADING_REGIONS(
+            "PD-1011",
+            header(ErrorType.UNKNOWN, 503),
+            "the leader is loading its regions",
+            "wait for the load; 'pdctl explain leader' shows its progress"),
 
     // Errors of timestamp allocation (TSO).
     TSO_NOT_LEADER("PD-1101", tso(), "requested pd is not leader of cluster", Hints.ASK_LEADER),

@@ -29,7 +29,7 @@ import org.pdtoolkit.units.RegionHeap;
 public final class RegionPersister {
     private static final Logger LOG = LogManager.getLogger(RegionPersister.class);
     private static final long FLUSH_INTERVAL_MILLIS = 1_000;
-    private static final int LOAD_BATCH = 100_000;
+    private static final int LOAD_BATCH = 10_000;
     private static final int WRITE_BATCH = 4_096;
     private static final int HEAP_CHECK_EVERY = 10_000;
 

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.pdtoolkit.cluster.access.Role;
@@ -25,6 +26,17 @@ public final class EndpointTable {
         WRITE,
         /** The request decides, as in a transaction. */
         VARIES
+    }
+
+    /** What a leader does with a request while it loads its regions (ADR 0006). */
+    public enum Loading {
+        /** Responds with "not leader". */
+        REFUSES,
+        SERVES,
+        /** Holds the request for some time, and then refuses it. */
+        WAITS,
+        /** Responds with an error in the header, upon which TiKV does not reconnect. */
+        DECLINES
     }
 
     /**
@@ -45,11 +57,13 @@ public final class EndpointTable {
             boolean audited,
             boolean namesKeys,
             boolean ownMember,
-            boolean local) {}
+            boolean local,
+            Loading loading) {}
 
     private static final Rule NO_ROW =
-            new Rule(false, Set.of(), Effect.WRITE, false, false, false, false);
-    private static final Set<String> FLAGS = Set.of("audit", "keys", "self", "local");
+            new Rule(false, Set.of(), Effect.WRITE, false, false, false, false, Loading.REFUSES);
+    private static final Set<String> FLAGS =
+            Set.of("audit", "keys", "self", "local", "load-serves", "load-waits", "load-declines");
     private static final Pattern SEPARATOR = Pattern.compile(" \\| ");
     private static final EndpointTable TABLE = new EndpointTable(ApiRoute.lines("endpoints.txt"));
 
@@ -142,8 +156,7 @@ public final class EndpointTable {
 
     private static Rule rule(String roles, List<String> flags) {
         if (!FLAGS.containsAll(flags.subList(1, flags.size()))) {
-            throw new IllegalArgumentException(
-                    "expected only the flags audit, keys, self and local");
+            throw new IllegalArgumentException("expected only the flags " + new TreeSet<>(FLAGS));
         }
         boolean isPublic = roles.equals("public");
         return new Rule(
@@ -157,6 +170,13 @@ public final class EndpointTable {
                 flags.contains("audit"),
                 flags.contains("keys"),
                 flags.contains("self"),
-                flags.contains("local"));
+                flags.contains("local"),
+                Arrays.stream(Loading.values())
+                        .filter(
+                                kind ->
+                                        flags.contains(
+                                                "load-" + kind.name().toLowerCase(Locale.ROOT)))
+                        .findFirst()
+                        .orElse(Loading.REFUSES));
     }
 }

@@ -36,7 +36,8 @@ public final class RoleFilter implements HttpEndpoints {
                     false,
                     false,
                     false,
-                    false);
+                    false,
+                    EndpointTable.Loading.REFUSES);
 
     private final Authorizer authorizer;
     private final RequestRoles requestRoles;

@@ -14,9 +14,6 @@ public enum Access {
     /** Only the leader serves the call. */
     LEADER,
 
-    /** Like {@link #LEADER}, but also served while the leader loads its regions. */
-    LEADER_WITHOUT_REGIONS,
-
     /** Only the leader serves the call, and only after the cluster is bootstrapped. */
     BOOTSTRAPPED,
 

@@ -1,38 +1,34 @@
 package org.pdtoolkit.pdapi.grpc;
 
 import io.grpc.Context;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.pdtoolkit.net.port.LoopTurn;
+import org.pdtoolkit.pdapi.access.EndpointTable;
+import org.pdtoolkit.pdapi.access.EndpointTable.Loading;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 
 /**
- * Runs the handler of a unary call if its preconditions hold.
+ * Runs the handler of a request if its preconditions hold, if necessary after a {@link LeaderWait}.
  *
  * <p>After a pause, such as a long garbage collection, a leader does not serve until a quorum has
- * confirmed it again. The calls that arrived during the pause wait for that round trip, because
+ * confirmed it again. The requests that arrived during the pause wait for that round trip, because
  * "not leader" would make their clients back off and reconnect.
  *
  * <p>Thread-safe and non-blocking.
- *
- * @param confirmation returns a future that completes when the leader serves or the wait times out
  */
-public record CallAdmission(
-        PdChecks checks, PdLeadership leadership, Supplier<CompletableFuture<Void>> confirmation) {
-    public static CallAdmission of(
-            PdLeadership leadership,
-            PdCluster cluster,
-            Supplier<CompletableFuture<Void>> confirmation) {
-        return new CallAdmission(new PdChecks(leadership, cluster), leadership, confirmation);
+public record CallAdmission(PdChecks checks, PdLeadership leadership, LeaderWait leader) {
+    private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
+
+    public static CallAdmission of(PdLeadership leadership, PdCluster cluster, LeaderWait leader) {
+        return new CallAdmission(new PdChecks(leadership, cluster), leadership, leader);
     }
 
     /**
@@ -41,72 +37,96 @@ public record CallAdmission(
      */
     <Q, A> CompletionStage<A> run(
             Access access,
+            Loading loading,
             RequestHeader header,
             Q request,
             Function<Q, ? extends CompletionStage<A>> handler) {
         try {
-            checks.check(access, header);
+            checks.check(access, loading, header);
         } catch (StatusRuntimeException | HeaderError refusal) {
-            Executor loop =
-                    loopToResumeOn(access == Access.LEADER_WITHOUT_REGIONS)
-                            .orElseThrow(() -> refusal);
-            return confirmation
-                    .get()
-                    .thenComposeAsync(
+            return turnOf(loading)
+                    .thenCompose(
                             ended -> {
-                                checks.check(access, header);
+                                checks.check(access, loading, header);
                                 return handler.apply(request);
-                            },
-                            loop);
+                            });
         }
         return handler.apply(request);
     }
 
-    /**
-     * Runs a call of a service without PD's headers, or refuses it with "not leader". The call must
-     * need no region.
-     */
+    /** Runs a call that has no PD header and needs no region, or refuses it with "not leader". */
     public void whenServing(StreamObserver<?> client, Runnable call) {
-        if (leadership.servingWithoutRegions()) {
-            call.run();
-            return;
-        }
-        Optional<Executor> loop = loopToResumeOn(true);
-        if (loop.isEmpty()) {
-            runOrRefuse(client, call);
-            return;
-        }
-        CompletableFuture<Void> unused =
-                confirmation
-                        .get()
-                        .thenRunAsync(() -> runOrRefuse(client, call), loop.get())
-                        .exceptionally(
-                                failure -> {
-                                    client.onError(UnaryCall.internal(failure).asException());
-                                    return null;
-                                });
+        Runnable checked =
+                () -> {
+                    if (leadership.servingWithoutRegions()) {
+                        call.run();
+                    } else {
+                        client.onError(ErrorCatalogue.NOT_LEADER.status().asRuntimeException());
+                    }
+                };
+        CompletableFuture<Void> unused = after(turnOf(Loading.SERVES), client, checked);
     }
 
-    private void runOrRefuse(StreamObserver<?> client, Runnable call) {
-        if (leadership.servingWithoutRegions()) {
+    /** Passes on the requests of a stream in order. The handler makes the checks. */
+    public <Q> StreamObserver<Q> stream(
+            MethodDescriptor<Q, ?> method, StreamObserver<?> client, StreamObserver<Q> handler) {
+        Loading loading = EndpointTable.ofRpc(method.getFullMethodName()).loading();
+        return new StreamObserver<>() {
+            private CompletableFuture<Void> last = NOW;
+
+            @Override
+            public void onNext(Q request) {
+                last =
+                        after(
+                                last.isDone() ? turnOf(loading) : last,
+                                client,
+                                () -> handler.onNext(request));
+            }
+
+            @Override
+            public void onCompleted() {
+                last = after(last, client, handler::onCompleted);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                handler.onError(failure);
+            }
+        };
+    }
+
+    private static CompletableFuture<Void> after(
+            CompletableFuture<Void> turn, StreamObserver<?> client, Runnable call) {
+        if (turn.isDone()) {
             call.run();
-        } else {
-            client.onError(ErrorCatalogue.NOT_LEADER.status().asRuntimeException());
+            return NOW;
         }
+        return turn.thenRun(call)
+                .exceptionally(
+                        failure -> {
+                            client.onError(UnaryCall.internal(failure).asException());
+                            return null;
+                        });
     }
 
     /**
-     * Returns the call's event loop if the call may wait. On the timer, a burst of calls would
-     * delay the heartbeats. A large request runs on a worker, and must not outlive its memory
-     * permit.
+     * Returns a future that completes on the request's event loop. On the timer, a burst of calls
+     * would delay the heartbeats. A large request runs on a worker and does not wait, because it
+     * must not outlive its memory permit.
      */
-    private Optional<Executor> loopToResumeOn(boolean withoutRegions) {
+    private CompletableFuture<Void> turnOf(Loading loading) {
+        if (!leadership.promotedWithoutRegions()
+                || leadership.serving()
+                || checks.answersWhileLoading(loading)) {
+            return NOW;
+        }
+        boolean lacksRegions = loading == Loading.WAITS && !leadership.endOfLoad().isDone();
         return LoopTurn.currentLoop()
-                .filter(
+                .map(Context.current()::fixedContextExecutor)
+                .map(
                         loop ->
-                                withoutRegions
-                                        ? leadership.promotedWithoutRegions()
-                                        : leadership.promoted())
-                .map(Context.current()::fixedContextExecutor);
+                                (lacksRegions ? leader.awaitRegions() : leader.awaitLeader())
+                                        .thenRunAsync(() -> {}, loop))
+                .orElse(NOW);
     }
 }

@@ -79,7 +79,7 @@ public final class Forwarding implements ServerInterceptor {
     private Optional<Member> unconfirmedLeader() {
         return leadership
                 .raftLeader()
-                .filter(member -> member.id() == memberId && leadership.promoted());
+                .filter(member -> member.id() == memberId && leadership.promotedWithoutRegions());
     }
 
     /**

@@ -2,7 +2,9 @@ package org.pdtoolkit.pdapi.grpc;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +29,10 @@ import org.pdtoolkit.placement.PdLeadership;
  *
  * <p>Thread-safe and non-blocking.
  */
-public final class LeaderChange {
+public final class LeaderChange implements LeaderWait {
+    /** The request timeout of PD's Go client. TiDB's retry budget counts only its pauses. */
+    private static final Duration WAIT_FOR_REGIONS = Duration.ofSeconds(3);
+
     private static final Duration WAIT = Duration.ofMillis(150);
     private static final CompletableFuture<Void> NONE = CompletableFuture.completedFuture(null);
 
@@ -36,6 +41,7 @@ public final class LeaderChange {
     private final LongPredicate disconnected;
     private final Duration wait;
     private final Duration waitAfterExit;
+    private final Set<CompletableFuture<Void>> lookups = ConcurrentHashMap.newKeySet();
 
     /**
      * Whether a PD leader has been known since the last wait for a leader began. A new wait may
@@ -110,6 +116,7 @@ public final class LeaderChange {
     }
 
     /** Returns a future that completes when this member knows a leader or the wait times out. */
+    @Override
     public synchronized CompletableFuture<Void> awaitLeader() {
         if (hasLeader()) {
             found();
@@ -129,8 +136,19 @@ public final class LeaderChange {
         return pending;
     }
 
+    @Override
+    public synchronized CompletableFuture<Void> awaitRegions() {
+        CompletableFuture<Void> held = new CompletableFuture<>();
+        lookups.add(held);
+        end(held, WAIT_FOR_REGIONS);
+        return held.thenRun(() -> lookups.remove(held));
+    }
+
     /** Releases the waiting requests if a leader is now known. */
     public synchronized void poll() {
+        if (!lookups.isEmpty() && leadership.endOfLoad().isDone()) {
+            schedule(() -> lookups.forEach(held -> held.complete(null)), Duration.ZERO);
+        }
         if (hasLeader()) {
             found();
         }

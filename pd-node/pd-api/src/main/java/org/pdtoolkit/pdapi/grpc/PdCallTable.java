@@ -125,8 +125,7 @@ public final class PdCallTable {
     private <Q, A> PdCallTable addWithAccess(
             MethodDescriptor<Q, A> method, Access access, ServerCallHandler<Q, A> call) {
         return switch (access) {
-            case ANY_MEMBER, LEADER, LEADER_WITHOUT_REGIONS, BOOTSTRAPPED ->
-                    add(method, forwarded(method, call));
+            case ANY_MEMBER, LEADER, BOOTSTRAPPED -> add(method, forwarded(method, call));
             case BOOTSTRAPPED_FIRST -> {
                 ServerCallHandler<Q, A> forwarded = forwarded(method, call);
                 yield add(
@@ -148,6 +147,15 @@ public final class PdCallTable {
     public <Q, A> PdCallTable stream(
             MethodDescriptor<Q, A> method, ServerCallHandler<Q, A> handler) {
         return add(method, handler);
+    }
+
+    /** Adds a streaming call that is never forwarded, whose requests wait like unary calls. */
+    public <Q, A> PdCallTable requestStream(
+            MethodDescriptor<Q, A> method, ServerCalls.BidiStreamingMethod<Q, A> handler) {
+        return add(
+                method,
+                ServerCalls.asyncBidiStreamingCall(
+                        client -> admission.stream(method, client, handler.invoke(client))));
     }
 
     private <Q, A> PdCallTable add(MethodDescriptor<Q, A> method, ServerCallHandler<Q, A> handler) {

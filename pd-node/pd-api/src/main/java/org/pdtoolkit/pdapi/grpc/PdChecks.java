@@ -6,6 +6,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.pdapi.access.EndpointTable.Loading;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.schedule.cluster.PeerIds;
@@ -121,7 +123,34 @@ public final class PdChecks {
      * @throws io.grpc.StatusRuntimeException if this node cannot serve the caller
      * @throws HeaderError if the cluster is not ready for the call
      */
-    void check(Access access, RequestHeader request) {
+    void check(Access access, Loading loading, RequestHeader request) {
+        if (!answersWhileLoading(loading)) {
+            check(access, request);
+            return;
+        }
+        raise(clusterRefusal(request));
+        if (loading == Loading.DECLINES) {
+            throw HeaderError.of(ErrorCatalogue.LOADING_REGIONS);
+        }
+    }
+
+    /** Returns whether this leader loads its regions, and answers such a call meanwhile. */
+    boolean answersWhileLoading(Loading loading) {
+        return (loading == Loading.SERVES || loading == Loading.DECLINES)
+                && leadership.loadingLeader().isPresent();
+    }
+
+    /** See {@link PdLeadership#endOfLoad}. */
+    public CompletableFuture<Void> endOfLoad() {
+        return leadership.endOfLoad();
+    }
+
+    /** Like {@link #refusal}, for a request that needs no region. */
+    public Optional<Status> refusalWithoutRegions(RequestHeader request) {
+        return refusal(leadership.servingWithoutRegions(), request.getClusterId());
+    }
+
+    private void check(Access access, RequestHeader request) {
         switch (access) {
             case ANY_MEMBER -> {
                 if (cluster.clusterId() == 0) {
@@ -129,8 +158,6 @@ public final class PdChecks {
                 }
             }
             case LEADER -> requireLeader(request);
-            case LEADER_WITHOUT_REGIONS ->
-                    raise(refusal(leadership.servingWithoutRegions(), request.getClusterId()));
             case BOOTSTRAPPED -> {
                 requireLeader(request);
                 requireBootstrapped();

@@ -13,6 +13,8 @@ import java.util.function.Function;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.grpc.UnaryResponses;
 import org.pdtoolkit.net.work.FailureLog;
+import org.pdtoolkit.pdapi.access.EndpointTable;
+import org.pdtoolkit.pdapi.access.EndpointTable.Loading;
 import org.pdtoolkit.pdapi.errors.PlacementErrorRows;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
@@ -40,6 +42,7 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
 
     private final CallAdmission admission;
     private final Access access;
+    private final Loading loading;
     private final Function<Q, ? extends CompletionStage<A>> handler;
     private final FieldDescriptor requestHeader;
 
@@ -54,6 +57,7 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
             Optional<Function<ResponseHeader, A>> headerOnly) {
         this.admission = admission;
         this.access = access;
+        this.loading = EndpointTable.ofRpc(method.getFullMethodName()).loading();
         this.handler = handler;
         this.headerOnly = headerOnly;
         this.requestHeader =
@@ -94,7 +98,7 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
     public void invoke(Q request, StreamObserver<A> client) {
         UnaryResponses.send(
                 client,
-                () -> admission.run(access, header(request), request, handler),
+                () -> admission.run(access, loading, header(request), request, handler),
                 failure -> fail(client, failure));
     }
 
@@ -117,7 +121,7 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
 
     private void fail(StreamObserver<A> client, Throwable failure) {
         Optional<Status> moved =
-                hidesLeaderChange(failure)
+                hidesLeaderChange(failure) && !admission.checks().answersWhileLoading(loading)
                         ? admission.checks().leaderChangeRefusal()
                         : Optional.empty();
         if (moved.isPresent()) {

@@ -94,8 +94,11 @@ final class LeaderProxy {
      * @param local serves the request on this node
      */
     CompletionStage<HttpReply> forward(
-            HttpCall call, String path, Supplier<CompletionStage<HttpReply>> local) {
-        Exchange exchange = new Exchange(call, path, local);
+            HttpCall call,
+            String path,
+            boolean needsRegions,
+            Supplier<CompletionStage<HttpReply>> local) {
+        Exchange exchange = new Exchange(call, path, needsRegions, local);
         return retry.call(exchange::attempt)
                 .thenApply(answer -> answer.orElseGet(exchange::refusal));
     }
@@ -104,15 +107,29 @@ final class LeaderProxy {
     private final class Exchange {
         private final HttpCall call;
         private final String path;
+        private final boolean needsRegions;
         private final Supplier<CompletionStage<HttpReply>> local;
 
         /** Why the leader did not serve the latest forwarded attempt, or null. */
         private volatile HttpReply failure;
 
-        Exchange(HttpCall call, String path, Supplier<CompletionStage<HttpReply>> local) {
+        Exchange(
+                HttpCall call,
+                String path,
+                boolean needsRegions,
+                Supplier<CompletionStage<HttpReply>> local) {
             this.call = call;
             this.path = path;
+            this.needsRegions = needsRegions;
             this.local = local;
+        }
+
+        private boolean serves() {
+            return needsRegions ? leadership.serving() : leadership.servingWithoutRegions();
+        }
+
+        private boolean leads() {
+            return needsRegions ? leadership.promoted() : leadership.promotedWithoutRegions();
         }
 
         HttpReply refusal() {
@@ -128,10 +145,10 @@ final class LeaderProxy {
 
         CompletionStage<Optional<HttpReply>> attempt() {
             failure = null;
-            if (leadership.serving()) {
+            if (serves()) {
                 return serve();
             }
-            if (leadership.promoted()) {
+            if (leads()) {
                 return Retry.again();
             }
             if (call.field(Audit.REDIRECTOR).isPresent()) {
@@ -155,7 +172,7 @@ final class LeaderProxy {
                 return Retry.again();
             }
             // Check again: a whole transfer may have passed since the first check.
-            return CompletableFuture.completedFuture(leadership.serving())
+            return CompletableFuture.completedFuture(serves())
                     .thenCompose(
                             serving ->
                                     serving
@@ -169,7 +186,7 @@ final class LeaderProxy {
          * response has its snapshot already, and must be consumed.
          */
         private boolean isValid(HttpReply reply) {
-            return leadership.promoted() || reply.stream().isPresent();
+            return leads() || reply.stream().isPresent();
         }
 
         private boolean isRead() {

@@ -83,7 +83,15 @@ public final class PdApi implements HttpApi.Dispatcher {
         }
         return wanted.isPresent() || isServedLocally(router, call, path)
                 ? router.route(call, path)
-                : proxy.forward(call, path, () -> router.route(call, path));
+                : proxy.forward(
+                        call, path, needsRegions(router, call), () -> router.route(call, path));
+    }
+
+    private static boolean needsRegions(Router router, HttpCall call) {
+        return router.template(call)
+                .map(template -> EndpointTable.ofRoute(call.method(), template).loading())
+                .filter(EndpointTable.Loading.SERVES::equals)
+                .isEmpty();
     }
 
     private static boolean isServedLocally(Router router, HttpCall call, String path) {

@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpCall;
@@ -56,10 +57,19 @@ public final class V2Api {
 
     /** Wraps an endpoint so that it fails until the cluster is bootstrapped. */
     public static HttpEndpoint requireBootstrapped(PdCluster cluster, HttpEndpoint endpoint) {
+        return require(cluster::bootstrapped, endpoint);
+    }
+
+    /** Like {@link #requireBootstrapped}, for an endpoint that a loading leader serves. */
+    public static HttpEndpoint requireRecords(PdCluster cluster, HttpEndpoint endpoint) {
+        return require(cluster::bootstrappedWithoutRegions, endpoint);
+    }
+
+    private static HttpEndpoint require(BooleanSupplier bootstrapped, HttpEndpoint endpoint) {
         return (call, variables) ->
                 answer(
                         () -> {
-                            if (!cluster.bootstrapped()) {
+                            if (!bootstrapped.getAsBoolean()) {
                                 throw new ApiException(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
                             }
                             return endpoint.handle(call, variables);

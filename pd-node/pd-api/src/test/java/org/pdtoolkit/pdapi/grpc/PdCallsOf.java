@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Supplier;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
 import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.pdapi.grpc.member.IdCalls;
@@ -21,8 +20,7 @@ import org.pdtoolkit.pdapi.grpc.tso.TsoCounters;
  */
 public final class PdCallsOf {
     /** Makes a leader that does not serve refuse calls at once. */
-    public static final Supplier<CompletableFuture<Void>> NO_WAIT =
-            () -> CompletableFuture.completedFuture(null);
+    public static final LeaderWait NO_WAIT = () -> CompletableFuture.completedFuture(null);
 
     private PdCallsOf() {}
 

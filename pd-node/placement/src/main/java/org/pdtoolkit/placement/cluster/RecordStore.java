@@ -131,16 +131,27 @@ final class RecordStore {
         writer.recover(journal, failure -> proceed(failure == null));
     }
 
-    private RecordWriter.Journal reload() {
-        Map<String, Bytes> found = readers.load(kv.local(), keys);
-        RecordWriter.Journal journal =
-                writer.open(e -> scheduling.cluster().failures().report("records", e));
-        Records now = Records.of(found);
+    /** Returns the stored records, and neither applies nor writes any. */
+    Records peek() {
+        return stored(openJournal());
+    }
+
+    private RecordWriter.Journal openJournal() {
+        return writer.open(e -> scheduling.cluster().failures().report("records", e));
+    }
+
+    private Records stored(RecordWriter.Journal journal) {
+        Records now = Records.of(readers.load(kv.local(), keys));
         for (RecordWriter.Staged staged : journal.batches()) {
             now = now.with(staged.batch().writes());
         }
+        return now;
+    }
+
+    private RecordWriter.Journal reload() {
+        RecordWriter.Journal journal = openJournal();
         Records before = records;
-        Records after = now;
+        Records after = stored(journal);
         Set<String> changed = new HashSet<>(after.paths());
         changed.addAll(before.paths());
         changed.removeIf(path -> Objects.equals(before.get(path), after.get(path)));

@@ -100,6 +100,15 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
 
     private long publishedNanos;
 
+    /** Like {@link #activeTerm}, but set without waiting for the queue of the "regions" thread. */
+    private volatile LeaderTerm electedTerm;
+
+    /** The records that a leader serves while it loads its regions, or null. */
+    private volatile EarlyRecords early;
+
+    /** Stays current, because no record can change until the cluster runs. */
+    private record EarlyRecords(LeaderTerm term, Records records) {}
+
     /**
      * @param owner executor of the "regions" thread
      * @param restored completes when all persisted regions have been passed to {@link #restore};
@@ -144,22 +153,58 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
      */
     @Override
     public void startTerm(LeaderTerm term, Consumer<String> done) {
+        electedTerm = term;
         owner.execute(
                 () -> {
                     activeTerm = term;
+                    readRecordsEarly();
                     var unused = restored.thenRun(() -> owner.execute(() -> begin(term, done)));
                 });
     }
 
-    /** Returns whether regions from this member's disk are still to be added. Thread-safe. */
+    /** Returns whether all regions from this member's disk have been added. Thread-safe. */
+    public boolean hasLoadedRegions() {
+        return restored.isDone() && lastBatch.isDone();
+    }
+
     @Override
     public boolean isLoadingRegions() {
-        return !restored.isDone() || !lastBatch.isDone();
+        return !hasLoadedRegions() && earlyRecords() != Records.NONE;
+    }
+
+    private Records earlyRecords() {
+        EarlyRecords read = early;
+        return read != null && read.term() == electedTerm ? read.records() : Records.NONE;
+    }
+
+    private void readRecordsEarly() {
+        LeaderTerm term = electedTerm;
+        if (term == null || hasLoadedRegions() || earlyRecords() != Records.NONE) {
+            return;
+        }
+        // This state only collects failures, which the start of the cluster reports again.
+        Scheduling scratch = new Scheduling(new Cluster(new RegionIndex(), ids, random));
+        scratch.cluster()
+                .failures()
+                .contain(
+                        "records",
+                        () -> early = new EarlyRecords(term, recordStore(term, scratch).peek()));
+    }
+
+    private RecordStore recordStore(LeaderTerm term, Scheduling state) {
+        return new RecordStore(
+                kv,
+                new KeyPath(cluster.clusterId()),
+                term,
+                readers,
+                state,
+                changed -> records = changed);
     }
 
     /** Stops scheduling. Thread-safe. */
     @Override
     public void endTerm() {
+        electedTerm = null;
         owner.execute(
                 () -> {
                     activeTerm = null;
@@ -180,6 +225,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         owner.execute(
                 () -> {
                     try {
+                        readRecordsEarly();
                         known.forEach(this::addStored);
                         published = regions.snapshot();
                     } finally {
@@ -256,14 +302,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         state.unixMillis(time.wallMillis());
         Scheduling begun = new Scheduling(state);
         listener.onStart(begun);
-        RecordStore opened =
-                new RecordStore(
-                        kv,
-                        new KeyPath(cluster.clusterId()),
-                        term,
-                        readers,
-                        begun,
-                        changed -> records = changed);
+        RecordStore opened = recordStore(term, begun);
         ledger = opened;
         opened.load(
                 failure -> {
@@ -272,6 +311,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
                     }
                     if (failure == null) {
                         scheduling = begun;
+                        early = null;
                         published = regions.snapshot();
                     }
                     done.accept(failure);
@@ -377,7 +417,10 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
 
     @Override
     public Records records() {
-        return records;
+        // In this order, because the load may end between the two reads.
+        Records whileLoading = earlyRecords();
+        Records running = records;
+        return running == Records.NONE ? whileLoading : running;
     }
 
     @Override

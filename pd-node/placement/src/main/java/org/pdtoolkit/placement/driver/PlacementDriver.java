@@ -104,6 +104,8 @@ public final class PlacementDriver
     /** Like {@link #servingTerm}, but also set while the leader loads its regions. */
     private volatile ServingTerm timestampTerm;
 
+    private volatile CompletableFuture<Void> endOfLoad = CompletableFuture.completedFuture(null);
+
     /**
      * @param peers client for the Local TSO calls to other members
      */
@@ -236,7 +238,22 @@ public final class PlacementDriver
     private void publish(ServingTerm opened) {
         changingUntilNanos = time.monotonicNanos() + LEADER_CHANGE_NANOS;
         servingTerm = opened != null && opened.hasRegions() ? opened : null;
+        CompletableFuture<Void> ended = endOfLoad;
+        if (opened != null && !opened.hasRegions()) {
+            endOfLoad = new CompletableFuture<>();
+        }
         timestampTerm = opened;
+        ended.complete(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> endOfLoad() {
+        return endOfLoad;
+    }
+
+    @Override
+    public boolean bootstrappedWithoutRegions() {
+        return !endOfLoad.isDone() || bootstrapped();
     }
 
     /** Returns the count of the HTTP writes that a planned change of leader waits for. */
@@ -533,7 +550,7 @@ public final class PlacementDriver
     @Override
     public CompletableFuture<OpResult.Txn> write(Op.Txn txn) {
         // A bypassed member's "cluster" thread is stalled, and could not end a wait.
-        ServingTerm current = isBypassed() ? null : servingTerm;
+        ServingTerm current = isBypassed() ? null : timestampTerm;
         return confirmation.run(current, () -> new LeaderWriter(store, current.term()).write(txn));
     }
 

@@ -13,7 +13,7 @@ import org.pdtoolkit.placement.tso.local.GlobalAllocator;
  *
  * <p>Thread-safe.
  *
- * @param hasRegions false while the leader loads its regions, and serves only timestamps and ids
+ * @param hasRegions false while the leader loads its regions
  */
 record ServingTerm(
         LeaderTerm term,

@@ -6,8 +6,7 @@ import org.pdtoolkit.kv.group.Member;
 /**
  * Decides what an elected member does while only its regions are missing, which takes minutes with
  * millions of them (ADR 0006). It hands over to a member that is ready. If there is none, it serves
- * timestamps, ids, resource groups and MetaStorage, and refuses all other calls as before its
- * election.
+ * the calls that need no region.
  *
  * <p>Not thread-safe; use only on the "cluster" thread.
  */

@@ -64,7 +64,7 @@ class LoadingLeaderTest {
     }
 
     @Test
-    void withoutAReadyMemberItServesTimestampsAndIdsAndNothingElse() {
+    void withoutAReadyMemberItServesTimestampsAndIdsButDoesNotSchedule() {
         electWithoutAReadyMember();
 
         for (int i = 0; i < 60; i++) {
@@ -112,8 +112,8 @@ class LoadingLeaderTest {
                 List.of(stored.toBuilder().epoch(new Epoch(2, 5)).leader(peer).build()), () -> {});
         regions.restore(List.of(stored));
         loading.regionsLoaded.complete(null);
-        assertTrue(regions.isLoadingRegions());
-        cluster.await(() -> !regions.isLoadingRegions());
+        assertFalse(regions.hasLoadedRegions());
+        cluster.await(regions::hasLoadedRegions);
 
         assertEquals(1, loading.regions().onSynced.size());
         assertEquals(keepsLeader, regions.regions().get(2).leader() != null);

@@ -46,7 +46,7 @@ final class RegionLoadSimulation extends ServerSimulation {
                                 .map(region -> region.toBuilder().reported(false).build())
                                 .toList();
                 restarted.cluster.applySyncedRegions(all, () -> {});
-                if (restarted.cluster.isLoadingRegions()) {
+                if (!restarted.cluster.hasLoadedRegions()) {
                     world.count(RACE);
                 }
             }

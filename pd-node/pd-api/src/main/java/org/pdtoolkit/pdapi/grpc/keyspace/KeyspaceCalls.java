@@ -107,7 +107,7 @@ public final class KeyspaceCalls implements PdCalls {
     /** Sends all existing keyspaces, then each keyspace that changes. Deletions are not sent. */
     private void watch(
             WatchKeyspacesRequest request, StreamObserver<WatchKeyspacesResponse> client) {
-        Optional<Status> refusal = checks.refusal(request.getHeader());
+        Optional<Status> refusal = checks.refusalWithoutRegions(request.getHeader());
         if (refusal.isPresent()) {
             client.onError(refusal.get().asRuntimeException());
             return;

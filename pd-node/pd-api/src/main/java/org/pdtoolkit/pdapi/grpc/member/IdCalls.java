@@ -24,7 +24,7 @@ public final class IdCalls implements PdCalls {
 
     @Override
     public void addTo(PdCallTable table) {
-        table.unaryAsync(PDGrpc.getAllocIDMethod(), Access.LEADER_WITHOUT_REGIONS, this::allocate);
+        table.unaryAsync(PDGrpc.getAllocIDMethod(), Access.LEADER, this::allocate);
     }
 
     private CompletionStage<AllocIDResponse> allocate(AllocIDRequest request) {

@@ -3,7 +3,6 @@ package org.pdtoolkit.pdapi.grpc.region;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -83,8 +82,7 @@ public final class RegionCalls implements PdCalls {
     @Override
     public void addTo(PdCallTable table) {
         Access access = Access.BOOTSTRAPPED_OR_FOLLOWER;
-        table
-                .unaryEncoded(
+        table.unaryEncoded(
                         PDGrpc.getGetRegionMethod(),
                         access,
                         counted("GetRegion", GetRegionRequest::getHeader, this::byKey))
@@ -107,9 +105,9 @@ public final class RegionCalls implements PdCalls {
                                 "BatchScanRegions",
                                 BatchScanRegionsRequest::getHeader,
                                 this::batchScan))
-                .stream(
+                .requestStream(
                         PdCallTable.withEncodedResponses(PDGrpc.getQueryRegionMethod()),
-                        ServerCalls.asyncBidiStreamingCall(this::query));
+                        this::query);
     }
 
     private <Q, A> Function<Q, A> counted(

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.cluster.region.RegionHeartbeatDecoder;
 import org.pdtoolkit.cluster.region.RegionMessages;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
@@ -100,7 +101,7 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
                     canceled();
                 });
         client.disableAutoRequest();
-        client.request(1);
+        afterLoad(() -> client.request(1));
         wire.ifPresent(
                 stream ->
                         stream.readAll((data, from, until) -> enqueue(stream, data, from, until)));
@@ -131,9 +132,19 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         waiting.add(message);
         stream.retain(message.length);
         if (waiting.size() == 1) {
-            scheduleDrain(stream);
+            afterLoad(() -> scheduleDrain(stream));
         }
         return true;
+    }
+
+    /** A loading leader leaves the heartbeats unread: a refusal would make the store reconnect. */
+    private void afterLoad(Runnable read) {
+        CompletableFuture<Void> load = checks.endOfLoad();
+        if (load.isDone()) {
+            read.run();
+        } else {
+            CompletableFuture<Void> unused = load.thenRun(read);
+        }
     }
 
     private void scheduleDrain(WireStream stream) {

@@ -37,7 +37,8 @@ final class ReportBucketsStream implements StreamObserver<ReportBucketsRequest> 
 
     @Override
     public void onNext(ReportBucketsRequest report) {
-        if (ended) {
+        // A store repeats its buckets, but would reconnect if a loading leader refused them.
+        if (ended || !checks.endOfLoad().isDone()) {
             return;
         }
         if (!checks.bootstrapped() && checks.leaderChangeRefusal().isEmpty()) {

@@ -130,6 +130,12 @@ public final class ResourceManagerService extends ResourceManagerGrpc.ResourceMa
     @Override
     public StreamObserver<TokenBucketsRequest> acquireTokenBuckets(
             StreamObserver<TokenBucketsResponse> client) {
+        return admission.stream(
+                ResourceManagerGrpc.getAcquireTokenBucketsMethod(), client, tokenStream(client));
+    }
+
+    private StreamObserver<TokenBucketsRequest> tokenStream(
+            StreamObserver<TokenBucketsResponse> client) {
         return new StreamObserver<>() {
             private boolean ended;
 

@@ -53,7 +53,7 @@ public final class GcEndpoints implements HttpEndpoints {
                 .add(
                         "GET",
                         Router.V2_ROOT + "/gc/safepoint/{keyspace}",
-                        V2Api.requireBootstrapped(cluster, this::keyspace));
+                        V2Api.requireRecords(cluster, this::keyspace));
     }
 
     private CompletionStage<HttpReply> services(HttpCall call, List<String> variables) {

@@ -52,9 +52,9 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
                         "POST",
                         KEYSPACES + "/id",
                         V2Api.requireBootstrapped(cluster, this::createWithId))
-                .add("GET", KEYSPACES, V2Api.requireBootstrapped(cluster, this::list))
-                .add("GET", KEYSPACES + "/id/{id}", V2Api.requireBootstrapped(cluster, this::byId))
-                .add("GET", KEYSPACES + "/{name}", V2Api.requireBootstrapped(cluster, this::named))
+                .add("GET", KEYSPACES, V2Api.requireRecords(cluster, this::list))
+                .add("GET", KEYSPACES + "/id/{id}", V2Api.requireRecords(cluster, this::byId))
+                .add("GET", KEYSPACES + "/{name}", V2Api.requireRecords(cluster, this::named))
                 .add(
                         "PATCH",
                         KEYSPACES + "/{name}/config",
