@@ -10,6 +10,7 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.kv.group.RaftElection;
 import org.pdtoolkit.kv.group.RaftState;
 import org.pdtoolkit.member.disk.RaftLog;
@@ -27,14 +28,49 @@ final class GroupView implements Consensus {
     private final GroupState state;
     private final Membership membership;
     private final ConsensusLoop loop;
+    private final CompletableFuture<Void> published;
     private volatile CompletableFuture<Void> caughtUp = CompletableFuture.completedFuture(null);
     private volatile boolean promotedInLog;
+    private volatile Supplier<MemberState> regions = () -> MemberState.SERVING;
 
-    GroupView(long memberId, GroupState state, Membership membership, ConsensusLoop loop) {
+    GroupView(
+            long memberId,
+            GroupState state,
+            Membership membership,
+            ConsensusLoop loop,
+            CompletableFuture<Void> published) {
         this.memberId = memberId;
         this.state = state;
         this.membership = membership;
         this.loop = loop;
+        this.published = published;
+    }
+
+    void reportRegions(Supplier<MemberState> source) {
+        regions = source;
+    }
+
+    @Override
+    public MemberState memberState() {
+        if (storageDamage().isPresent()) {
+            return MemberState.DAMAGED;
+        }
+        if (membership.isRemoved(memberId)) {
+            return MemberState.REMOVED;
+        }
+        if (loop.isTransferring()) {
+            return MemberState.HANDING_OVER;
+        }
+        MemberState ofRegions = regions.get();
+        if (ofRegions == MemberState.LOADING) {
+            return ofRegions;
+        }
+        if (leaderId() == 0) {
+            return published.isDone() ? MemberState.SERVING : MemberState.STARTING;
+        }
+        return published.isDone() && !loop.isInstallingSnapshot()
+                ? ofRegions
+                : MemberState.CATCHING_UP;
     }
 
     /**

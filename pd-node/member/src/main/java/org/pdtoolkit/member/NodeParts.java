@@ -142,7 +142,9 @@ final class NodeParts {
         quota = storeQuota(ordered);
         kv.setQuota(quota);
         compaction = new HistoryCompaction(numbers.compaction(), context.now(), machine, kv, quota);
-        view = new GroupView(identity.memberId(), state, membership, consensus);
+        view =
+                new GroupView(
+                        identity.memberId(), state, membership, consensus, publication.ready());
         members =
                 new MemberService(
                         context, options, view, membership, state, directory, etcd, consensus);

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -24,6 +25,7 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
+import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.kv.group.RaftState;
 import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.member.disk.RaftLog;
@@ -278,9 +280,15 @@ public final class NodeRuntime implements AutoCloseable {
         return parts.view.raftState(parts.log, parts.context.now());
     }
 
-    /** Sets what this member reports to the leader about its regions. Must not block. */
-    public void reportRegions(BooleanSupplier held) {
+    /**
+     * Connects the region cache. Neither supplier may block.
+     *
+     * @param held what this member reports to the leader
+     * @param state LOADING, CATCHING_UP or SERVING
+     */
+    public void reportRegions(BooleanSupplier held, Supplier<MemberState> state) {
         parts.state.holdsRegions(held);
+        parts.view.reportRegions(state);
     }
 
     public long appliedIndex() {

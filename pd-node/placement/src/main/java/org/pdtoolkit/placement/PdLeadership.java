@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.MemberState;
 
 /**
  * PD membership, the current leader, and leader transfer.
@@ -68,6 +69,10 @@ public interface PdLeadership {
 
     /** Returns the PD leader known to this node. Returns this node only while it is serving. */
     Optional<Member> leader();
+
+    default MemberState memberState() {
+        return MemberState.SERVING;
+    }
 
     /** Returns the Raft leader known to this node. */
     Optional<Member> raftLeader();

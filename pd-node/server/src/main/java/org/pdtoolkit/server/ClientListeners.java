@@ -13,6 +13,7 @@ import org.pdtoolkit.config.EtcdKeys;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.etcdapi.gateway.JsonGateway;
 import org.pdtoolkit.etcdapi.gateway.LocalServices;
+import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.net.observe.RpcMetrics;
 import org.pdtoolkit.net.port.ByteCount;
 import org.pdtoolkit.net.port.HttpHandler;
@@ -85,11 +86,22 @@ record ClientListeners(
                         gateway(config, local),
                         wiring.placement().map(leader -> pdApi(node, leader)));
         PortServices content =
-                PortServices.of(services, http)
+                PortServices.of(services, withState(node, http))
                         .tracedBy(calls, new ByteCount(calls::received, calls::sent))
                         .withFastPath(config.unaryFastPath() ? fastPath() : UnaryFastPath.NONE);
         ports.serve(content, http, node.runtime().ready());
         return new ClientListeners(ports, local, pd, eviction);
+    }
+
+    /** Reads the state first: only a request that arrives after the member has left has not run. */
+    private static HttpHandler withState(NodeContext node, HttpHandler api) {
+        return call -> {
+            MemberState state = node.runtime().consensus().memberState();
+            return state.hasLeft()
+                    ? api.handle(call)
+                            .thenApply(reply -> reply.with(MemberState.HEADER, state.label()))
+                    : api.handle(call);
+        };
     }
 
     private static HttpHandler gateway(NodeConfig config, LocalServices local) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.cluster.access.TidbCallers;
+import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.peer.ForeignPeer;
 import org.pdtoolkit.net.member.Destination;
@@ -90,7 +91,7 @@ final class IdentityWiring implements Wiring {
     }
 
     private Optional<IdentityEndpoints.RegionLoad> load() {
-        return cluster.hasLoadedStoredRegions()
+        return node.runtime().consensus().memberState() != MemberState.LOADING
                 ? Optional.empty()
                 : Optional.of(
                         new IdentityEndpoints.RegionLoad(

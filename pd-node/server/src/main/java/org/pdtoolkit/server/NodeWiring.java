@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -81,14 +80,13 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
         return this;
     }
 
-    /** Returns the number of regions that are loaded so far, unless the load has ended. */
-    OptionalInt loadProgress() {
+    int cachedRegions() {
         for (Wiring part : all) {
-            if (part instanceof ClusterWiring cluster && !cluster.hasLoadedStoredRegions()) {
-                return OptionalInt.of(cluster.scheduling().regions().size());
+            if (part instanceof ClusterWiring cluster) {
+                return cluster.scheduling().regions().size();
             }
         }
-        return OptionalInt.empty();
+        return 0;
     }
 
     /** Collects one kind of handler, such as gRPC services, from every {@link Wiring}. */

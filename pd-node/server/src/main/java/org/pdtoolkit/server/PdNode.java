@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.BindException;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -248,16 +247,19 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
 
     @Override
     public String state() {
-        OptionalInt loaded = wiring.loadProgress();
-        return role()
-                + (loaded.isPresent() ? "; loading regions: " + loaded.getAsInt() + " so far" : "");
+        Consensus group = runtime.consensus();
+        return switch (group.memberState()) {
+            case STARTING, SERVING -> role(group);
+            case LOADING ->
+                    role(group) + "; loading regions: " + wiring.cachedRegions() + " so far";
+            case CATCHING_UP -> role(group) + "; catching up";
+            case HANDING_OVER -> "handing over the leadership";
+            case DAMAGED -> "left the cluster: " + group.storageDamage().orElseThrow();
+            case REMOVED -> "removed; exits when its clients know another member";
+        };
     }
 
-    private String role() {
-        Consensus group = runtime.consensus();
-        if (group.storageDamage().isPresent()) {
-            return "left the cluster: " + group.storageDamage().get();
-        }
+    private String role(Consensus group) {
         if (group.leading()) {
             return "leader";
         }

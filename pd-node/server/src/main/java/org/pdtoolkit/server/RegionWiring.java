@@ -10,6 +10,7 @@ import org.pdtoolkit.cluster.region.BucketReports;
 import org.pdtoolkit.cluster.region.HotRegionStorage;
 import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.config.ConfigLoader;
+import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.net.member.Destination;
 import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.rest.GoTimes;
@@ -97,7 +98,16 @@ final class RegionWiring implements Wiring {
                                                 node.runtime().raftClusterId(), urls)),
                         placement.timestamps()::endStreams);
         queries.register(node.metrics());
-        node.runtime().reportRegions(this::holdsRegions);
+        node.runtime().reportRegions(this::holdsRegions, this::regionState);
+    }
+
+    private MemberState regionState() {
+        if (!cluster.hasLoadedStoredRegions()) {
+            return MemberState.LOADING;
+        }
+        return bootstrapped && !follower.holdsRegions()
+                ? MemberState.CATCHING_UP
+                : MemberState.SERVING;
     }
 
     private boolean holdsRegions() {

@@ -76,6 +76,10 @@ public interface Consensus {
         return Optional.empty();
     }
 
+    default MemberState memberState() {
+        return storageDamage().isPresent() ? MemberState.DAMAGED : MemberState.SERVING;
+    }
+
     /** Returns the members in id order. */
     List<Member> members();
 

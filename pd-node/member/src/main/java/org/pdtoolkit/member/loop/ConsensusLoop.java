@@ -216,6 +216,14 @@ public final class ConsensusLoop implements Worker {
                 && stalls.hasProgressedWithin(withinNanos);
     }
 
+    public boolean isTransferring() {
+        return handover.isTransferring();
+    }
+
+    public boolean isInstallingSnapshot() {
+        return installing;
+    }
+
     public ElectionTrace trace() {
         return trace;
     }

@@ -66,6 +66,11 @@ final class LeaderHandover {
         this.step = step;
     }
 
+    /** Thread-safe. */
+    boolean isTransferring() {
+        return transfer != null;
+    }
+
     boolean isRemoved() {
         return removed;
     }

@@ -71,6 +71,7 @@ public final class IdentityEndpoints implements HttpEndpoints {
                         .toList();
         json.writeStartObject();
         json.writeStringField("name", self.name());
+        json.writeStringField("state", consensus.memberState().label());
         json.writeStringField("member_id", Long.toUnsignedString(consensus.memberId()));
         json.writeStringField("raft_cluster_id", Long.toUnsignedString(self.raftClusterId()));
         json.writeStringField("cluster_id", Long.toUnsignedString(self.clusterId()));

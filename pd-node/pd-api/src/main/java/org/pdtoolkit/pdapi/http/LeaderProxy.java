@@ -151,14 +151,21 @@ final class LeaderProxy {
             if (leads()) {
                 return Retry.again();
             }
-            if (call.field(Audit.REDIRECTOR).isPresent()) {
+            // A proxy takes a 503 of a member that has left for a request that has not run.
+            if (call.field(Audit.REDIRECTOR).isPresent()
+                    || (leadership.memberState().hasLeft()
+                            && call.field("X-Forwarded-For").isPresent())) {
                 return done(refusal());
             }
             return leadership
                     .leader()
                     .filter(leader -> !leader.clientUrls().isEmpty())
                     .map(this::send)
-                    .orElseGet(Retry::again);
+                    .orElseGet(
+                            () ->
+                                    leadership.memberState().hasLeft()
+                                            ? done(refusal())
+                                            : Retry.again());
         }
 
         private CompletionStage<Optional<HttpReply>> serve() {

@@ -14,6 +14,7 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.placement.AllocatorPeers;
 import org.pdtoolkit.placement.EventSink;
 import org.pdtoolkit.placement.OwnerExecutor;
@@ -264,6 +265,11 @@ public final class PlacementDriver
     /** Returns the state of the possible successors. Fails with NOT_LEADER. */
     public CompletableFuture<Succession> succession() {
         return whileServing(current -> current.priorities.succession());
+    }
+
+    @Override
+    public MemberState memberState() {
+        return consensus.memberState();
     }
 
     @Override

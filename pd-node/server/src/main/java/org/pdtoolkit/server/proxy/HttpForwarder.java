@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.net.errors.CauseChain;
 import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.port.HttpCall;
@@ -27,7 +28,7 @@ import org.pdtoolkit.server.proxy.Endpoints.Endpoint;
  *
  * <p>If the connection fails, nothing has been sent and the next member is tried. After a later
  * failure only reads are retried; a write is never sent twice, unless the member has declined it
- * with 421 as meant for another member.
+ * with 421 as meant for another member, or with 503 after it has left the cluster.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -38,6 +39,7 @@ final class HttpForwarder {
     private static final long WHOLE_BYTES_MAX = 1 << 20;
 
     private static final int MISDIRECTED = 421;
+    private static final int UNAVAILABLE = 503;
 
     private final Endpoints endpoints;
     private final ProxySettings.Times times;
@@ -101,7 +103,7 @@ final class HttpForwarder {
         exchange.whenComplete(
                 (response, failure) -> {
                     if (failure == null
-                            && response.statusCode() == MISDIRECTED
+                            && needsAnotherMember(response)
                             && index + 1 < candidates.size()) {
                         attempt(call, repeatable, candidates, index + 1, reply);
                         return;
@@ -123,6 +125,12 @@ final class HttpForwarder {
                         reply.complete(ProxyReplies.noResponse(index + 1));
                     }
                 });
+    }
+
+    private static boolean needsAnotherMember(HttpResponse<Body> response) {
+        return response.statusCode() == MISDIRECTED
+                || (response.statusCode() == UNAVAILABLE
+                        && response.headers().firstValue(MemberState.HEADER).isPresent());
     }
 
     private CompletableFuture<HttpResponse<Body>> send(HttpCall call, Endpoint endpoint) {
