@@ -110,7 +110,9 @@ final class FileStorage implements Storage {
     private void load() throws IOException {
         // The first new file in a directory may be created long after the start.
         for (String name : List.of(LOG, STATE, SNAPSHOTS)) {
-            FileAccess.requireWritableDirectory(path(name));
+            if (!FileAccess.isReadOnlyMount(path(name).getParent())) {
+                FileAccess.requireWritableDirectory(path(name));
+            }
         }
         try {
             log = FileLogStore.open(fs, path(LOG), options, fuse);

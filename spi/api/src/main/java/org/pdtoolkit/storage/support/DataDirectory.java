@@ -103,7 +103,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /**
      * Like {@link #open}, but leaves the format to {@link #migrate}. Use it only if the backend can
-     * read its older formats.
+     * read its older formats. The directory may be on a read-only mount.
      */
     public static DataDirectory openUnchanged(Path path, Formats formats) {
         return open(path, formats, false);
@@ -111,9 +111,13 @@ public final class DataDirectory implements AutoCloseable {
 
     private static DataDirectory open(Path path, Formats formats, boolean migrates) {
         try {
-            FileAccess.requireWritableDirectory(path);
-            DurableFiles.createDirectories(path);
-            DataDirectory directory = lock(path);
+            boolean readOnly =
+                    !migrates && Files.isDirectory(path) && FileAccess.isReadOnlyMount(path);
+            if (!readOnly) {
+                FileAccess.requireWritableDirectory(path);
+                DurableFiles.createDirectories(path);
+            }
+            DataDirectory directory = readOnly ? lockForReading(path) : lock(path);
             boolean ready = false;
             try {
                 if (migrates) {
@@ -160,10 +164,7 @@ public final class DataDirectory implements AutoCloseable {
      * @throws StorageException.Locked if the directory is in use
      */
     public static DataDirectory lock(Path path) throws IOException {
-        String key = path.toRealPath().toUri().toString();
-        if (!HELD.add(key)) {
-            throw locked(path, Long.toString(ProcessHandle.current().pid()));
-        }
+        String key = hold(path);
         Path file = path.resolve(LOCK);
         FileChannel channel = null;
         boolean held = false;
@@ -197,6 +198,35 @@ public final class DataDirectory implements AutoCloseable {
                     channel.close();
                 }
             }
+        }
+    }
+
+    private static String hold(Path path) throws IOException {
+        String key = path.toRealPath().toUri().toString();
+        if (!HELD.add(key)) {
+            throw locked(path, Long.toString(ProcessHandle.current().pid()));
+        }
+        return key;
+    }
+
+    /**
+     * Takes a shared lock, which excludes a member that uses the directory through another mount.
+     */
+    private static DataDirectory lockForReading(Path path) throws IOException {
+        String key = hold(path);
+        Path file = path.resolve(LOCK);
+        try {
+            FileChannel channel = FileChannel.open(Files.exists(file) ? file : path);
+            if (channel.tryLock(0, Long.MAX_VALUE, true) == null) {
+                channel.close();
+                throw locked(path, readHolderPid(file));
+            }
+            DataDirectory directory = new DataDirectory(path, key, channel, null);
+            directory.used = true;
+            return directory;
+        } catch (IOException | RuntimeException e) {
+            HELD.remove(key);
+            throw e;
         }
     }
 
@@ -270,6 +300,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public void migrate(Formats formats) {
         try {
+            FileAccess.requireWritableDirectory(path);
             StorageFormat current = formats.current();
             int version = version(formats);
             used = true;

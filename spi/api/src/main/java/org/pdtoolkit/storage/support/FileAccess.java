@@ -97,6 +97,20 @@ public final class FileAccess {
         }
     }
 
+    /** Returns whether an existing path is on a read-only mount. */
+    public static boolean isReadOnlyMount(Path path) {
+        if (!path.getFileSystem().equals(FileSystems.getDefault())) {
+            return false;
+        }
+        try {
+            path.getFileSystem().provider().checkAccess(path, AccessMode.WRITE);
+            return false;
+        } catch (IOException e) {
+            return e instanceof FileSystemException refused
+                    && "Read-only file system".equals(refused.getReason());
+        }
+    }
+
     /** Throws if this user can neither write the file nor create it with its parents. */
     public static void requireWritableFile(Path file) throws IOException {
         if (Files.isDirectory(file)) {

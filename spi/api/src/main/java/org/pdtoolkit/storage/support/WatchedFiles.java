@@ -29,6 +29,10 @@ public final class WatchedFiles {
 
     /** Like {@link DurableFiles#open}. The channel supports only positional writes. */
     public FileChannel open(Path file, OpenOption... options) throws IOException {
+        if (files.isEmpty() && FileAccess.isReadOnlyMount(file)) {
+            // Only a directory that stays unchanged can be opened there.
+            return DurableFiles.open(file, StandardOpenOption.READ);
+        }
         FileChannel channel;
         try {
             channel = DurableFiles.open(file, options);
