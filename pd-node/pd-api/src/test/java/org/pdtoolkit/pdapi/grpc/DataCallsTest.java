@@ -2,6 +2,8 @@ package org.pdtoolkit.pdapi.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.pdtoolkit.pdapi.grpc.CallsPort.next;
@@ -12,6 +14,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.BlockingClientCall;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -49,6 +52,8 @@ import org.pdtoolkit.wire.meta_storagepb.PutRequest;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.resource_manager.ListResourceGroupsRequest;
 import org.pdtoolkit.wire.resource_manager.ResourceManagerGrpc;
+import org.pdtoolkit.wire.resource_manager.TokenBucketsRequest;
+import org.pdtoolkit.wire.resource_manager.TokenBucketsResponse;
 
 /** Tests the GC, keyspace, global config and MetaStorage RPCs through a gRPC client. */
 class DataCallsTest {
@@ -399,5 +404,24 @@ class DataCallsTest {
                 "items { name: \"a\" value: \"1\" payload: \"1\" }"
                         + " items { name: \"b\" payload: \"\\377\" }",
                 port.call(PDGrpc.getLoadGlobalConfigMethod(), "names: 'a' names: 'b'"));
+    }
+
+    @Test
+    void aTokenStreamWaitsForTheQuorumOfAPausedLeader() throws Exception {
+        groups.begin(new LeaderWriter(kv, List.of()), failure -> {});
+        placement.fenced = true;
+        placement.serving = false;
+        quorumConfirms = true;
+        BlockingClientCall<TokenBucketsRequest, TokenBucketsResponse> stream =
+                ResourceManagerGrpc.newBlockingV2Stub(port.channel()).acquireTokenBuckets();
+        for (int i = 0; i < 3; i++) {
+            stream.write(TokenBucketsRequest.getDefaultInstance());
+        }
+        stream.halfClose();
+
+        for (int i = 0; i < 3; i++) {
+            assertNotNull(stream.read());
+        }
+        assertNull(stream.read());
     }
 }

@@ -2,29 +2,40 @@ package org.pdtoolkit.tests.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
-import java.io.File;
+import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.pdapi.access.ApiRoute;
+import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tests.support.TestHttp;
+import org.pdtoolkit.wire.keyspacepb.KeyspaceGrpc;
 import org.pdtoolkit.wire.meta_storagepb.GetRequest;
 import org.pdtoolkit.wire.meta_storagepb.MetaStorageGrpc;
-import org.pdtoolkit.wire.pdpb.BootstrapRequest;
 import org.pdtoolkit.wire.pdpb.GetRegionRequest;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
+import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 import org.pdtoolkit.wire.resource_manager.ListResourceGroupsRequest;
 import org.pdtoolkit.wire.resource_manager.ResourceManagerGrpc;
 import org.pdtoolkit.wire.resource_manager.TokenBucketsRequest;
@@ -32,16 +43,10 @@ import org.pdtoolkit.wire.resource_manager.TokenBucketsResponse;
 
 /** Tests what a leader serves, and what pdctl says, while the stored regions are being loaded. */
 class LoadingLeaderProcessTest {
-    /** A lease delays each opening of the file until the input ends, for at most 45 s. */
-    private static final String HOLD_FILE =
-            """
-        import fcntl, signal, sys
-        signal.signal(signal.SIGIO, signal.SIG_IGN)
-        held = open(sys.argv[1], "r+b")
-        fcntl.fcntl(held, fcntl.F_SETLEASE, fcntl.F_WRLCK)
-        print(flush=True)
-        sys.stdin.read()
-        """;
+    private static final String BOOTSTRAP =
+            "store { id: 1 address: 'mock://1' version: '8.5.0' }"
+                    + " region { id: 2 region_epoch { conf_ver: 1 version: 1 }"
+                    + " peers { id: 3 store_id: 1 } }";
 
     @TempDir private Path directory;
     private final int port = Ports.free(2);
@@ -61,51 +66,121 @@ class LoadingLeaderProcessTest {
         return node;
     }
 
-    /** Returns the region file of a stopped member. */
-    private Path bootstrap() throws IOException {
+    /** Bootstraps with one region, and reports a change of it, which makes the members store it. */
+    static void bootstrap(PdEndpoints pd) throws Exception {
+        String leader = pd.awaitServingLeader();
+        assertFalse(call(pd, leader, PDGrpc.getBootstrapMethod(), BOOTSTRAP).contains("error"));
+        PDGrpc.newBlockingV2Stub(pd.channel(leader)).regionHeartbeat().write(heartbeat(pd, 2));
+    }
+
+    private static RegionHeartbeatRequest heartbeat(PdEndpoints pd, int version)
+            throws IOException {
+        String text =
+                "header { cluster_id: %d } leader { id: 3 store_id: 1 }"
+                        + " region { id: 2 end_key: '%s' region_epoch { conf_ver: 1 version: %d }"
+                        + " peers { id: 3 store_id: 1 } }";
+        return TextFormat.parse(
+                text.formatted(pd.clusterId(), "z".repeat(1_000), version),
+                RegionHeartbeatRequest.class);
+    }
+
+    private void bootstrap() throws Exception {
         try (NodeProcess node = start();
                 PdEndpoints pd = new PdEndpoints(List.of(url))) {
-            pd.awaitServingLeader();
-            BootstrapRequest request =
-                    TextFormat.parse(
-                            "header { cluster_id: "
-                                    + pd.clusterId()
-                                    + " } store { id: 1 address: 'mock://1' version: '8.5.0' }"
-                                    + " region { id: 2 region_epoch { conf_ver: 1 version: 1 }"
-                                    + " peers { id: 3 store_id: 1 } }",
-                            BootstrapRequest.class);
-            assertFalse(
-                    PDGrpc.newBlockingStub(pd.channel(url))
-                            .bootstrap(request)
-                            .getHeader()
-                            .hasError());
-            File regions = directory.resolve("pd1/regions").toFile();
-            File[] files =
-                    Await.value(
-                            "a region file",
-                            () -> regions.listFiles((parent, name) -> name.endsWith(".regions")),
-                            found -> found != null && found.length > 0);
+            bootstrap(pd);
+            HeldRegions.awaitFiles(directory.resolve("pd1"));
             node.kill();
-            return files[0].toPath();
         }
     }
 
-    private static Process hold(Path file) throws IOException {
-        Process holder;
+    /** Returns the response or the status as text. */
+    private static <Q extends Message> String call(
+            PdEndpoints pd,
+            String url,
+            MethodDescriptor<Q, ? extends Message> method,
+            String request)
+            throws IOException {
+        Class<Q> type =
+                ((MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller())
+                        .getMessageClass();
+        Q message =
+                TextFormat.parse("header { cluster_id: " + pd.clusterId() + " } " + request, type);
         try {
-            holder = new ProcessBuilder("python3", "-c", HOLD_FILE, file.toString()).start();
-        } catch (IOException e) {
-            return Assumptions.abort("python3 is not installed");
+            return ClientCalls.blockingUnaryCall(
+                            pd.channel(url),
+                            method,
+                            CallOptions.DEFAULT.withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS),
+                            message)
+                    .toString();
+        } catch (StatusRuntimeException e) {
+            return e.getMessage();
         }
-        assertEquals('\n', holder.getInputStream().read(), "cannot lease " + file);
-        return holder;
+    }
+
+    private void assertResponds(
+            PdEndpoints pd,
+            MethodDescriptor<? extends Message, ? extends Message> method,
+            String request,
+            String expected)
+            throws IOException {
+        String response = call(pd, url, method, request);
+        assertTrue(response.contains(expected), method.getFullMethodName() + ": " + response);
+    }
+
+    private void assertServesRecords(PdEndpoints pd) throws IOException {
+        assertResponds(pd, PDGrpc.getGetStoreMethod(), "store_id: 1", "mock://1");
+        assertResponds(pd, PDGrpc.getGetStoreMethod(), "store_id: 9", "not found");
+        assertResponds(
+                pd,
+                PDGrpc.getUpdateServiceGCSafePointMethod(),
+                "service_id: 'br' TTL: 600 safe_point: 70",
+                "gc_worker");
+        assertResponds(pd, KeyspaceGrpc.getLoadKeyspaceMethod(), "name: 'DEFAULT'", "DEFAULT");
+        assertResponds(
+                pd,
+                PDGrpc.getStoreHeartbeatMethod(),
+                "stats { store_id: 1 }",
+                "message: \"the leader is loading");
+        assertResponds(pd, PDGrpc.getIsBootstrappedMethod(), "", "UNAVAILABLE: not leader");
+    }
+
+    /** Returns the responses of all GET routes that are declared to need no region. */
+    private Map<String, String> declaredReads() {
+        Map<String, String> responses = new TreeMap<>();
+        for (ApiRoute route : ApiRoute.all()) {
+            if (route.method().equals("GET")
+                    && route.rule().loading() == EndpointTable.Loading.SERVES) {
+                String path = route.path().replace("{id}", "0").replaceAll("\\{.*}", "DEFAULT");
+                responses.put(path, TestHttp.plain().outcome("GET", url + path, ""));
+            }
+        }
+        assertTrue(responses.get("/pd/api/v1/gc/safepoint").contains("\"br\""));
+        return responses;
+    }
+
+    /**
+     * Sends heartbeats until flow control stops them, which must not stop the store's other calls.
+     */
+    private void fillHeartbeatStream(PdEndpoints pd) throws Exception {
+        RegionHeartbeatRequest heartbeat = heartbeat(pd, 8);
+        BlockingClientCall<RegionHeartbeatRequest, RegionHeartbeatResponse> stream =
+                PDGrpc.newBlockingV2Stub(pd.channel(url)).regionHeartbeat();
+        assertThrows(
+                TimeoutException.class,
+                () -> {
+                    for (int i = 0; i < 100_000; i++) {
+                        assertTrue(stream.write(heartbeat, 1, TimeUnit.SECONDS));
+                    }
+                });
     }
 
     @Test
-    void itServesTokensAndPdctlNamesTheLoad() throws Exception {
-        Process holder = hold(bootstrap());
+    void itServesWhatNeedsNoRegionAndPdctlNamesTheLoad() throws Exception {
+        bootstrap();
+        HeldRegions held = new HeldRegions(List.of(directory.resolve("pd1")));
         NodeProcess node = start();
-        try (node;
+        try (held;
+                node;
                 PdEndpoints pd = new PdEndpoints(List.of(url))) {
             Await.until(
                     "the election",
@@ -124,7 +199,10 @@ class LoadingLeaderProcessTest {
                                                                     line + " -o json"),
                                                     task -> new Thread(task).start()))
                             .toList();
+            fillHeartbeatStream(pd);
+            assertServesRecords(pd);
             assertServesWithoutRegions(pd.channel(url));
+            Map<String, String> whileLoading = declaredReads();
             for (CompletableFuture<Pdctl.Output> command : commands) {
                 assertTrue(
                         command.join()
@@ -134,7 +212,7 @@ class LoadingLeaderProcessTest {
                                                 + ".*a restart begins it again.*"),
                         command.join().toString());
             }
-            holder.destroy();
+            held.release();
             Await.until(
                     "the end of the load",
                     () ->
@@ -142,8 +220,10 @@ class LoadingLeaderProcessTest {
                                     .get(url + "/pd/api/v1/admin/identity")
                                     .body()
                                     .contains("loading"));
-        } finally {
-            holder.destroy();
+            Await.until(
+                    "the held heartbeats",
+                    () -> call(pd, url, PDGrpc.getGetRegionMethod(), "").contains("version: 8"));
+            assertEquals(declaredReads(), whileLoading);
         }
     }
 

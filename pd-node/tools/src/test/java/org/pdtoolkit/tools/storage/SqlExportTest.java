@@ -235,4 +235,12 @@ class SqlExportTest {
         assertEquals(3, export(data(storage -> {}), folder.resolve("out")).code());
         assertEquals(List.of("data"), names(folder));
     }
+
+    @Test
+    void warnsThatTheFileHoldsSecrets() {
+        put("/tidb/cdc/sink", "mysql://root:secret@db");
+        Tool.Result result = export(data(storage -> {}), folder.resolve("out"));
+        assertEquals(0, result.code(), result.err());
+        assertTrue(result.err().matches("(?s).*warning: .*secrets.*"), result.err());
+    }
 }
