@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
@@ -354,6 +355,11 @@ final class SegmentDirectory {
 
     private void createDirectory() throws IOException {
         if (!Files.isDirectory(path)) {
+            Path dataDir = path.toAbsolutePath().getParent().getParent();
+            if (!Files.isDirectory(dataDir)) {
+                // A new one would be in the way when the real one is moved back.
+                throw new NoSuchFileException(dataDir.toString());
+            }
             DurableFiles.createDirectories(path);
         }
     }

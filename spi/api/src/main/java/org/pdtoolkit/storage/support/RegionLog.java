@@ -237,7 +237,10 @@ final class RegionLog implements AutoCloseable {
         Path path = path(number);
         FileChannel made;
         try {
-            DurableFiles.createDirectories(directory);
+            // A data directory that was moved away must not be replaced by a new one.
+            if (parts.isEmpty() || Files.isDirectory(directory.toAbsolutePath().getParent())) {
+                DurableFiles.createDirectories(directory);
+            }
             made =
                     DurableFiles.open(
                             path,
