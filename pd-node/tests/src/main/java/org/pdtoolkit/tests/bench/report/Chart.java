@@ -9,14 +9,14 @@ import java.util.Locale;
  * pd-node is worse, as to the right. The image has its own background, for light and dark pages.
  */
 final class Chart {
-    private static final int WIDTH = 960;
+    private static final int WIDTH = 1000;
     private static final int TOP = 78;
     private static final int ROW = 26;
-    private static final int CENTER = 720;
+    private static final int CENTER = 760;
     private static final int HALF = 215;
     private static final double FACTOR_MAX = 30;
-    private static final int OURS = 388;
-    private static final int THEIRS = 470;
+    private static final int OURS = 428;
+    private static final int THEIRS = 510;
     private static final String BETTER = "#1f6fb2";
     private static final String WORSE = "#c8500a";
     private static final String FAINT = "#57606a";
