@@ -4,6 +4,10 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 
 /**
  * Proxies a gRPC call: forwards requests to an upstream call and responses back to the client.
@@ -47,6 +51,21 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
         return forwarded.new FromClient();
     }
 
+    /**
+     * Copies an unparsed request, as etcd's services receive it. gRPC frees its buffer after the
+     * delivery, but an upstream call that is still connecting sends it later.
+     */
+    @SuppressWarnings("unchecked")
+    private static <Q> Q detached(Q message) {
+        try {
+            return message instanceof InputStream raw
+                    ? (Q) new ByteArrayInputStream(raw.readAllBytes())
+                    : message;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private final class FromClient extends ServerCall.Listener<Q> {
         @Override
         public void onMessage(Q message) {
@@ -54,7 +73,7 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
                 if (refused) {
                     return;
                 }
-                upstream.sendMessage(message);
+                upstream.sendMessage(detached(message));
                 if (upstream.isReady()) {
                     call.request(1);
                 } else {
