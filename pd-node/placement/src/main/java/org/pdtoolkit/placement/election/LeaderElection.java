@@ -1,10 +1,12 @@
 package org.pdtoolkit.placement.election;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.KvException;
@@ -154,7 +156,7 @@ public final class LeaderElection {
     /** Steps down, revokes the lease and stops the loop. */
     public void stop() {
         if (term != null) {
-            entered.forEach(LeaderService::prepareHandover);
+            prepareHandover(error -> {});
             stepDown(StepDownReason.STOPPING);
         }
         attempt++;
@@ -579,21 +581,39 @@ public final class LeaderElection {
         }
         // Keep serving until the transfer reason is committed, so that the next leader can read it.
         savingTransferReason = true;
-        entered.forEach(LeaderService::prepareHandover);
-        kv.txn(
-                term,
-                List.of(),
-                note,
-                List.of(),
-                (result, error) -> {
+        LeaderTerm ending = term;
+        Runnable transfer =
+                () -> {
                     savingTransferReason = false;
                     if (canTransfer()) {
                         startTransfer(target, reason, handedOver);
                     } else {
+                        resign(ending, StepDownReason.RAFT_LEADERSHIP_LOST);
                         rejectTransfer(handedOver);
+                    }
+                };
+        // In this order, the append of the reason carries the commit of the services' writes. A
+        // target that had not applied them would fail its first campaign, and need another write.
+        prepareHandover(
+                error -> {
+                    if (error == null) {
+                        kv.txn(ending, List.of(), note, List.of(), (r, e) -> transfer.run());
+                    } else {
+                        transfer.run();
                     }
                 });
         return handedOver;
+    }
+
+    /** Commits the services' last writes, and passes null or the error to {@code then}. */
+    private void prepareHandover(Consumer<KvException> then) {
+        List<Op> writes = new ArrayList<>();
+        entered.forEach(service -> writes.addAll(service.prepareHandover()));
+        if (writes.isEmpty()) {
+            then.accept(null);
+        } else {
+            kv.txn(term, List.of(), writes, List.of(), (result, error) -> then.accept(error));
+        }
     }
 
     private boolean canTransfer() {

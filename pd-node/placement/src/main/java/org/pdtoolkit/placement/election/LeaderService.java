@@ -1,8 +1,10 @@
 package org.pdtoolkit.placement.election;
 
+import java.util.List;
 import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
+import org.pdtoolkit.kv.Op;
 
 /**
  * A service that must be ready before the PD leader serves. All services start concurrently when
@@ -54,8 +56,13 @@ public interface LeaderService {
         return null;
     }
 
-    /** Called while the leader still serves, just before it hands over or stops. */
-    default void prepareHandover() {}
+    /**
+     * Returns this service's last writes. Called while the leader still serves, before it hands
+     * over or stops; {@link #endTerm} follows whether or not they succeed.
+     */
+    default List<Op> prepareHandover() {
+        return List.of();
+    }
 
     /** Returns whether the start waits only for the regions on this member's disk. */
     default boolean isLoadingRegions() {

@@ -291,14 +291,17 @@ public final class TimestampWindow implements LeaderService {
      * nor stands still. The oracle is limited first, which makes every outcome of the write safe.
      */
     @Override
-    public void prepareHandover() {
+    public List<Op> prepareHandover() {
         if (oracle == null || saving) {
-            return;
+            return List.of();
         }
+        saving = true; // Stays set, so that nothing extends the window before the term ends.
         long limit = oracle.shrink(oracle.nextMillis() + FIRST_ROOM_NANOS / NANOS_PER_MILLI);
         endNanos = Math.min(endNanos, (limit + GUARD_MILLIS) * NANOS_PER_MILLI);
-        // If this member keeps leading, a later tick extends the window again.
-        extend(endNanos, failure -> nextSaveNanos = time.monotonicNanos() + RETRY_NANOS);
+        return List.of(
+                Op.Txn.when(
+                        List.of(Compare.modRevision(timestampKey, revision)),
+                        List.of(Op.Put.of(timestampKey, Bytes.ofLong(endNanos)))));
     }
 
     @Override

@@ -204,10 +204,8 @@ public final class GlobalAllocator implements LeaderService {
     }
 
     @Override
-    public void prepareHandover() {
-        if (standalone) {
-            window.prepareHandover();
-        }
+    public List<Op> prepareHandover() {
+        return standalone ? window.prepareHandover() : List.of();
     }
 
     @Override
