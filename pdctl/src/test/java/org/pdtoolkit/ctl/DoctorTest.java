@@ -277,7 +277,7 @@ class DoctorTest {
             full quota       | quota warning                   | uses 90%
             pauses           | pauses warning                  | over 250 ms
             swap             | swap warning                    | pd1 (4.0 KiB)
-            small heap       | heap warning                    | PD_NODE_HEAP=2048MiB
+            small heap       | heap warning                    | PD_NODE_HEAP=1792MiB
             zone silent      | stores failed, replicas warning | look for a common cause
             alarm            | alarms failed                   | disarm NOSPACE
             never started    | quorum warning, members warning | member delete id 3

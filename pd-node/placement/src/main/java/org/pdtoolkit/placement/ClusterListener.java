@@ -27,7 +27,7 @@ public interface ClusterListener {
      */
     default void onHeartbeatBatch(List<Region> reports, long nanos) {}
 
-    /** Called on a follower after it applied a region synced from the leader. */
+    /** Called on a follower after a region from the leader has changed the cached metadata. */
     void onRegionSynced(RegionChange change);
 
     /** Called when a cached region is dropped, e.g. because newer regions overlap its key range. */

@@ -40,7 +40,7 @@ public record RegionChange(Region region, Region before, List<Region> displaced,
                         || !region.startKey().equals(before.startKey())
                         || !region.endKey().equals(before.endKey())
                         || !region.rest().equals(before.rest())
-                        || !region.peers().equals(before.peers()));
+                        || !region.samePeers(before));
     }
 
     /**

@@ -19,6 +19,7 @@ import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.InvalidRecords;
 import org.pdtoolkit.cluster.record.UnreadableKeys;
+import org.pdtoolkit.cluster.region.IndexThreads;
 import org.pdtoolkit.cluster.region.RegionPersister;
 import org.pdtoolkit.cluster.region.RegionSyncBuffer;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
@@ -42,6 +43,7 @@ import org.pdtoolkit.pdapi.metrics.HeartbeatMetrics;
 import org.pdtoolkit.pdapi.metrics.ReplicationMetrics;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.RecordReader;
+import org.pdtoolkit.placement.cluster.IndexBuilders;
 import org.pdtoolkit.placement.cluster.RunningCluster;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 import org.pdtoolkit.placement.keys.KeyPath;
@@ -260,6 +262,11 @@ final class ClusterWiring implements Wiring {
         return readPool;
     }
 
+    /** Returns the progress of the load. The index gets all regions at once, at its end. */
+    int regionsRead() {
+        return disk.readCount();
+    }
+
     boolean hasLoadedStoredRegions() {
         return cluster.hasLoadedRegions();
     }
@@ -371,6 +378,11 @@ final class ClusterWiring implements Wiring {
         @Override
         public Runnable repeatOnRegionsThread(int millis, Runnable task) {
             return node.threads().regions().every(millis, task);
+        }
+
+        @Override
+        public IndexBuilders indexBuilders() {
+            return IndexThreads.INSTANCE;
         }
 
         @Override

@@ -95,8 +95,7 @@ final class IdentityWiring implements Wiring {
                 ? Optional.empty()
                 : Optional.of(
                         new IdentityEndpoints.RegionLoad(
-                                cluster.scheduling().regions().size(),
-                                driver.loadingLeader().isPresent()));
+                                cluster.regionsRead(), driver.loadingLeader().isPresent()));
     }
 
     private static IdentityEndpoints.RefusedPeer refused(ForeignPeer peer) {

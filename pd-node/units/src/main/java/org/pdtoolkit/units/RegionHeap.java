@@ -5,8 +5,8 @@ public final class RegionHeap {
     /** A warning is due when the regions reach this share of the {@link #capacity}. */
     public static final double WARNING_SHARE = 0.8;
 
-    /** About 550 live bytes, plus half as much again for the garbage collector. */
-    private static final long REGION_BYTES = 850;
+    /** About 380 live bytes, 200 more during a full sync, and room for the garbage collector. */
+    private static final long REGION_BYTES = 700;
 
     /** The heap for everything else. The limits of a small heap's other users shrink with it. */
     private static final long OTHER_BYTES = 256L << 20;

@@ -9,7 +9,7 @@ class RegionHeapTest {
     @Test
     void theAdviceIsThatOfTheSizingGuide() {
         assertEquals("512MiB", RegionHeap.advised(100_000));
-        assertEquals("2048MiB", RegionHeap.advised(1_000_000));
+        assertEquals("1792MiB", RegionHeap.advised(1_000_000));
     }
 
     @Test

@@ -95,6 +95,7 @@ public final class ClusterAssembly {
         cluster =
                 new RunningCluster(
                         executors::executeOnRegionsThread,
+                        executors.indexBuilders(),
                         kv,
                         clock,
                         placement,

@@ -3,6 +3,7 @@ package org.pdtoolkit.cluster.region;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
+import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.wire.metapb.Peer;
 
@@ -42,35 +43,45 @@ final class PeerCodec {
         return storeId;
     }
 
-    boolean matches(org.pdtoolkit.schedule.region.Peer known) {
-        return id == known.id()
-                && storeId == known.storeId()
-                && role == known.role().ordinal()
-                && witness == known.witness();
+    /** Returns whether the decoded peer equals the one at an index of the cached region. */
+    boolean matches(Region known, int index) {
+        return id == known.peerId(index)
+                && storeId == known.storeId(index)
+                && role == known.role(index).ordinal()
+                && witness == known.isWitness(index);
     }
 
-    /**
-     * Returns the decoded peer, reusing the cached region's peer object if it is equal.
-     *
-     * @param known the cached region, or null
-     */
-    org.pdtoolkit.schedule.region.Peer peer(Region known) {
-        org.pdtoolkit.schedule.region.Peer peer = known == null ? null : known.peer(id);
-        return peer != null && matches(peer)
-                ? peer
-                : new org.pdtoolkit.schedule.region.Peer(
-                        id, storeId, RegionMessages.role(role), witness);
+    org.pdtoolkit.schedule.region.Peer peer() {
+        return new org.pdtoolkit.schedule.region.Peer(
+                id, storeId, RegionMessages.role(role), witness);
+    }
+
+    /** Writes the peer at an index of a region as a nested message. */
+    static void write(ProtoWriter out, int field, Region region, int index) {
+        int start = out.begin(field);
+        fields(
+                out,
+                region.peerId(index),
+                region.storeId(index),
+                region.role(index),
+                region.isWitness(index));
+        out.end(start);
     }
 
     /** Writes a peer as a nested message, which is empty if the peer is null. */
     static void write(ProtoWriter out, int field, org.pdtoolkit.schedule.region.Peer peer) {
         int start = out.begin(field);
         if (peer != null) {
-            out.number(Peer.ID_FIELD_NUMBER, peer.id());
-            out.number(Peer.STORE_ID_FIELD_NUMBER, peer.storeId());
-            out.number(Peer.ROLE_FIELD_NUMBER, peer.role().ordinal());
-            out.number(Peer.IS_WITNESS_FIELD_NUMBER, peer.witness() ? 1 : 0);
+            fields(out, peer.id(), peer.storeId(), peer.role(), peer.witness());
         }
         out.end(start);
+    }
+
+    private static void fields(
+            ProtoWriter out, long id, long storeId, PeerRole role, boolean witness) {
+        out.number(Peer.ID_FIELD_NUMBER, id);
+        out.number(Peer.STORE_ID_FIELD_NUMBER, storeId);
+        out.number(Peer.ROLE_FIELD_NUMBER, role.ordinal());
+        out.number(Peer.IS_WITNESS_FIELD_NUMBER, witness ? 1 : 0);
     }
 }

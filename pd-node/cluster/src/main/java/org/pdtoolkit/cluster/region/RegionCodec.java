@@ -73,10 +73,36 @@ public final class RegionCodec {
      * @throws IOException if the bytes are not a valid region
      */
     public org.pdtoolkit.schedule.region.Region decode(Bytes encoded) throws IOException {
-        clear(encoded.toArray());
+        return decode(encoded.toArray(), null);
+    }
+
+    /** Like {@link #decode(Bytes)}. Reuses {@code previousEnd} if that equals the start key. */
+    org.pdtoolkit.schedule.region.Region decode(byte[] encoded, Bytes previousEnd)
+            throws IOException {
+        clear(encoded);
         read(CodedInputStream.newInstance(message));
         finish();
-        return region(null).build();
+        return region(null, previousEnd).build();
+    }
+
+    record KeyPosition(int from, int size) {}
+
+    /** Finds the start key of an encoded region. It is empty if there is none that can be read. */
+    static KeyPosition startKey(byte[] array, int from, int length) {
+        CodedInputStream in = CodedInputStream.newInstance(array, from, length);
+        try {
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                if (tag == (Region.START_KEY_FIELD_NUMBER << 3 | BYTES)) {
+                    int size = in.readRawVarint32();
+                    in.skipRawBytes(size);
+                    return new KeyPosition(from + in.getTotalBytesRead() - size, size);
+                }
+                skipField(tag, in);
+            }
+            return new KeyPosition(from, 0);
+        } catch (IOException reportedWhenDecoded) {
+            return new KeyPosition(from, 0);
+        }
     }
 
     /** Reads fields up to the current limit of {@code in}. */
@@ -191,7 +217,12 @@ public final class RegionCodec {
      */
     org.pdtoolkit.schedule.region.Region.Builder region(
             org.pdtoolkit.schedule.region.Region known) {
-        Bytes start = key(startFrom, startUntil, known == null ? null : known.startKey());
+        return region(known, known == null ? null : known.startKey());
+    }
+
+    private org.pdtoolkit.schedule.region.Region.Builder region(
+            org.pdtoolkit.schedule.region.Region known, Bytes knownStart) {
+        Bytes start = key(startFrom, startUntil, knownStart);
         Bytes end = key(endFrom, endUntil, known == null ? null : known.endKey());
         return org.pdtoolkit.schedule.region.Region.builder(id)
                 .span(new KeySpan(start, end))
@@ -220,9 +251,9 @@ public final class RegionCodec {
     }
 
     private List<Peer> peers(org.pdtoolkit.schedule.region.Region known) {
-        if (known != null && known.peers().size() == peerCount) {
+        if (known != null && known.peerCount() == peerCount) {
             int at = 0;
-            while (at < peerCount && peers[at].matches(known.peers().get(at))) {
+            while (at < peerCount && peers[at].matches(known, at)) {
                 at++;
             }
             if (at == peerCount) {
@@ -231,9 +262,9 @@ public final class RegionCodec {
         }
         Peer[] all = new Peer[peerCount];
         for (int i = 0; i < peerCount; i++) {
-            all[i] = peers[i].peer(known);
+            all[i] = peers[i].peer();
         }
-        return List.of(all);
+        return Arrays.asList(all);
     }
 
     /**
@@ -256,9 +287,8 @@ public final class RegionCodec {
         out.number(RegionEpoch.CONF_VER_FIELD_NUMBER, epoch.confVer());
         out.number(RegionEpoch.VERSION_FIELD_NUMBER, epoch.version());
         out.end(start);
-        List<Peer> peers = region.peers();
-        for (int i = 0; i < peers.size(); i++) {
-            PeerCodec.write(out, Region.PEERS_FIELD_NUMBER, peers.get(i));
+        for (int i = 0; i < region.peerCount(); i++) {
+            PeerCodec.write(out, Region.PEERS_FIELD_NUMBER, region, i);
         }
         if (!region.rest().isEmpty()) {
             out.raw(region.rest());

@@ -263,7 +263,7 @@ public final class RegionHeartbeatDecoder {
     public Region region(Region known) {
         Region.Builder reported =
                 region.region(known)
-                        .leader(leader.peer(known))
+                        .leader(leader.peer())
                         .term(term)
                         .flow(flow())
                         .details(details(known))

@@ -2,9 +2,11 @@ package org.pdtoolkit.cluster.region;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -12,6 +14,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.RegionChange;
+import org.pdtoolkit.schedule.region.KeyOrder;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.storage.RegionStore;
@@ -29,9 +32,11 @@ import org.pdtoolkit.units.RegionHeap;
 public final class RegionPersister {
     private static final Logger LOG = LogManager.getLogger(RegionPersister.class);
     private static final long FLUSH_INTERVAL_MILLIS = 1_000;
-    private static final int LOAD_BATCH = 10_000;
     private static final int WRITE_BATCH = 4_096;
     private static final int HEAP_CHECK_EVERY = 10_000;
+
+    /** Fewer regions are not worth another thread. */
+    private static final int SLICE_MIN = 20_000;
 
     private final RegionStore store;
     private final Thread thread = new Thread(this::run, "region-disk");
@@ -45,12 +50,10 @@ public final class RegionPersister {
     /** Whether {@link #stop} has been called. Guarded by this. */
     private boolean stopping;
 
-    /**
-     * The number of regions loaded so far. This field and the next are accessed only by the
-     * "region-disk" thread.
-     */
-    private long loadedCount;
+    /** Written only by the "region-disk" thread. */
+    private volatile int readCount;
 
+    /** Accessed only by the "region-disk" thread. */
     private boolean heapWarned;
 
     /**
@@ -78,10 +81,15 @@ public final class RegionPersister {
         return loaded;
     }
 
+    /** Returns about how many regions have been read from disk so far. */
+    public int readCount() {
+        return readCount;
+    }
+
     /**
      * Starts the I/O thread, which loads the stored regions and then writes changes.
      *
-     * @param regions receives the loaded regions in batches; their key ranges may overlap
+     * @param regions receives all loaded regions at once; their key ranges may overlap
      */
     public void start(Consumer<List<Region>> regions) {
         found = regions;
@@ -178,21 +186,18 @@ public final class RegionPersister {
     }
 
     private void read(Consumer<List<Region>> consumer) {
-        List<Region> some = new ArrayList<>();
-        RegionCodec fields = new RegionCodec();
+        EncodedRegions records = new EncodedRegions();
         RegionStore.Loaded result =
                 store.load(
                         (id, value) -> {
-                            Region region = decode(id, value, fields);
-                            if (region == null) {
-                                return;
-                            }
-                            some.add(region);
-                            if (++loadedCount % HEAP_CHECK_EVERY == 0) {
-                                checkHeap(loadedCount);
+                            records.add(id, value);
+                            if (records.count() % HEAP_CHECK_EVERY == 0) {
+                                readCount = records.count();
+                                checkHeap(records.count());
                             }
                         });
-        deliver(some, consumer);
+        readCount = records.count();
+        consumer.accept(decodeInKeyOrder(records));
         result.damage()
                 .ifPresent(
                         damage ->
@@ -206,15 +211,27 @@ public final class RegionPersister {
         }
     }
 
-    /** Passes the loaded regions to the consumer in key order, in which the index only appends. */
-    private static void deliver(List<Region> all, Consumer<List<Region>> consumer) {
-        all.sort((one, other) -> one.startKey().compareTo(other.startKey()));
-        int from = 0;
-        do {
-            consumer.accept(
-                    List.copyOf(all.subList(from, Math.min(all.size(), from + LOAD_BATCH))));
-            from += LOAD_BATCH;
-        } while (from < all.size());
+    private List<Region> decodeInKeyOrder(EncodedRegions records) {
+        int[] order = KeyOrder.of(records);
+        Region[] regions = new Region[order.length];
+        int slices = Math.min(IndexThreads.INSTANCE.threads(), 1 + order.length / SLICE_MIN);
+        List<Runnable> tasks = new ArrayList<>();
+        for (int slice = 0; slice < slices; slice++) {
+            int from = (int) ((long) order.length * slice / slices);
+            int until = (int) ((long) order.length * (slice + 1) / slices);
+            tasks.add(
+                    () -> {
+                        RegionCodec fields = new RegionCodec();
+                        Bytes reached = null;
+                        for (int at = from; at < until; at++) {
+                            regions[at] = decode(records, order[at], reached, fields);
+                            reached = regions[at] == null ? null : regions[at].endKey();
+                        }
+                    });
+        }
+        IndexThreads.INSTANCE.runAll(tasks);
+        List<Region> all = Arrays.asList(regions);
+        return all.contains(null) ? all.stream().filter(Objects::nonNull).toList() : all;
     }
 
     private void checkHeap(long count) {
@@ -235,10 +252,11 @@ public final class RegionPersister {
      * Decodes a stored region. If the region is invalid, returns null and queues its deletion,
      * unless a newer write for it is pending.
      */
-    private Region decode(long id, Bytes value, RegionCodec fields) {
+    private Region decode(EncodedRegions records, int record, Bytes reached, RegionCodec fields) {
+        long id = records.id(record);
         String problem;
         try {
-            Region region = fields.decode(value);
+            Region region = fields.decode(records.value(record), reached);
             problem = RegionValidator.problem(region);
             if (problem == null) {
                 return region;

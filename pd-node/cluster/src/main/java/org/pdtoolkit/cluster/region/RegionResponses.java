@@ -97,7 +97,7 @@ public final class RegionResponses {
         for (Region region : regions) {
             int start = out.begin(BatchScanRegionsResponse.REGIONS_FIELD_NUMBER);
             describe(out, NESTED, region, buckets);
-            if (region.leader() == null) {
+            if (!region.hasLeader()) {
                 PeerCodec.write(out, NESTED.leader(), null);
             }
             out.end(start);
@@ -145,9 +145,8 @@ public final class RegionResponses {
             size += FIXED_BYTES + region.startKey().size() + region.endKey().size();
         }
         for (Region region : regions) {
-            List<Peer> peers = region.peers();
-            for (int i = 0; i < peers.size(); i++) {
-                size += PEER_BYTES + CodedOutputStream.computeUInt64SizeNoTag(peers.get(i).id());
+            for (int i = 0; i < region.peerCount(); i++) {
+                size += PEER_BYTES + CodedOutputStream.computeUInt64SizeNoTag(region.peerId(i));
             }
         }
         return size;
@@ -171,7 +170,7 @@ public final class RegionResponses {
 
     private static void describe(ProtoWriter out, Fields fields, Region region, boolean buckets) {
         metadata(out, fields.region(), region);
-        if (region.leader() != null) {
+        if (region.hasLeader()) {
             PeerCodec.write(out, fields.leader(), region.leader());
         }
         unhealthyPeers(out, fields, region);

@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.support.ScriptedScheduling;
@@ -71,6 +75,32 @@ class RegionPersisterTest {
         disk.loaded().get();
         disk.stop(10_000);
         return found;
+    }
+
+    /** The regions are enough for several threads, and some keys are larger than a chunk. */
+    @Test
+    void theLoadReturnsRegionsInKeyOrderThatShareTheirKeys() throws Exception {
+        SplittableRandom random = new SplittableRandom(1);
+        TreeSet<String> keys = new TreeSet<>(List.of("", "1".repeat(300_000), "1".repeat(300_001)));
+        while (keys.size() < 45_000) {
+            keys.add(Long.toString(random.nextLong() >>> random.nextInt(1, 60), 3));
+        }
+        MemoryRegionStore shelf = new MemoryRegionStore();
+        for (String start : keys) {
+            String end = Objects.requireNonNullElse(keys.higher(start), "");
+            Region region = region(random.nextLong(1, 1L << 50), start, end, 1);
+            shelf.regions.put(region.id(), Bytes.wrap(RegionCodec.encode(region)));
+        }
+
+        List<Region> found = stored(shelf);
+
+        assertEquals(
+                List.copyOf(keys), found.stream().map(one -> one.startKey().toUtf8()).toList());
+        long copies =
+                IntStream.range(1, found.size())
+                        .filter(at -> found.get(at - 1).endKey() != found.get(at).startKey())
+                        .count();
+        assertTrue(copies <= 2, copies + " keys are not shared; one per further thread may be");
     }
 
     @Test

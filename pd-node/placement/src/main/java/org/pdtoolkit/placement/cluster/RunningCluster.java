@@ -2,6 +2,7 @@ package org.pdtoolkit.placement.cluster;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,7 +27,6 @@ import org.pdtoolkit.placement.election.LeaderService;
 import org.pdtoolkit.placement.election.LeaderTerm;
 import org.pdtoolkit.placement.election.OwnerThreadKv;
 import org.pdtoolkit.placement.keys.KeyPath;
-import org.pdtoolkit.schedule.RegionChange;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.PeerIds;
@@ -75,8 +75,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     /** Completes when the latest batch of stored regions, and so every earlier one, is added. */
     private volatile CompletableFuture<Void> lastBatch = CompletableFuture.completedFuture(null);
 
-    /** The region cache. Only {@link #adopt} replaces it. */
-    private RegionIndex regions = new RegionIndex();
+    private final RegionCache cache;
 
     /** This member's current period as PD leader, or null if it should not schedule the cluster. */
     private LeaderTerm activeTerm;
@@ -91,12 +90,6 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
 
     /** The persisted cluster metadata. Written only by the "regions" thread. */
     private volatile Records records = Records.NONE;
-
-    /**
-     * The snapshot of the region cache that other threads read. Written only by the "regions"
-     * thread.
-     */
-    private volatile RegionReader published = regions.snapshot();
 
     private long publishedNanos;
 
@@ -118,6 +111,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
      */
     public RunningCluster(
             OwnerExecutor owner,
+            IndexBuilders builders,
             ReplicatedKv kv,
             TimeSource time,
             PdCluster cluster,
@@ -138,8 +132,9 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         this.random = chance;
         this.readers = List.copyOf(readers);
         this.listener = listener;
+        this.cache = new RegionCache(owner, builders, listener);
         this.reports =
-                new HeartbeatQueue(time::monotonicNanos, report -> published.isRoutine(report));
+                new HeartbeatQueue(time::monotonicNanos, report -> regions().isRoutine(report));
     }
 
     @Override
@@ -157,8 +152,11 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         owner.execute(
                 () -> {
                     activeTerm = term;
+                    cache.dropSynced();
                     readRecordsEarly();
-                    var unused = restored.thenRun(() -> owner.execute(() -> begin(term, done)));
+                    CompletableFuture<Void> unused =
+                            restored.thenCompose(none -> lastBatch)
+                                    .thenRun(() -> owner.execute(() -> begin(term, done)));
                 });
     }
 
@@ -222,28 +220,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         known.forEach(ids::observe);
         CompletableFuture<Void> added = new CompletableFuture<>();
         lastBatch = added;
-        owner.execute(
-                () -> {
-                    try {
-                        readRecordsEarly();
-                        known.forEach(this::addStored);
-                        published = regions.snapshot();
-                    } finally {
-                        added.complete(null);
-                    }
-                });
-    }
-
-    private void addStored(Region stored) {
-        Region cached = regions.get(stored.id());
-        if (cached != null && !cached.epoch().behind(stored.epoch())) {
-            return;
-        }
-        if (regions.newerThan(stored) == null) {
-            regions.put(stored).forEach(listener::onRegionRemoved);
-        } else if (cached == null) {
-            listener.onRegionRemoved(stored);
-        }
+        owner.execute(() -> cache.addStored(known, () -> added.complete(null)));
     }
 
     /**
@@ -255,9 +232,8 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     public void adopt(CompletableFuture<RegionIndex> carried, Consumer<RegionReader> then) {
         owner.execute(
                 () -> {
-                    regions = carried.join();
-                    published = regions.snapshot();
-                    then.accept(published);
+                    cache.replace(carried.join());
+                    then.accept(regions());
                 });
     }
 
@@ -267,28 +243,31 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
      * <p>Thread-safe.
      *
      * @param then callback that runs on the "regions" thread if the regions were applied
-     * @return a stage that completes when the regions have left the queue of the "regions" thread
+     * @return a stage that completes when there is room for more regions
      */
     public CompletionStage<Void> applySyncedRegions(List<Region> leaders, Runnable then) {
-        CompletableFuture<Void> handled = new CompletableFuture<>();
+        return sync(leaders, Objects.requireNonNull(then, "then"));
+    }
+
+    /**
+     * Like {@link #applySyncedRegions}, for a part of a full sync. The regions may wait for more,
+     * at the latest until that method is called.
+     */
+    public CompletionStage<Void> collectSyncedRegions(List<Region> leaders) {
+        return sync(leaders, null);
+    }
+
+    private CompletionStage<Void> sync(List<Region> leaders, Runnable then) {
+        CompletableFuture<Void> room = new CompletableFuture<>();
         owner.execute(
                 () -> {
-                    handled.complete(null);
-                    if (activeTerm != null) {
-                        return;
+                    if (activeTerm == null) {
+                        cache.addSynced(leaders, then, room);
+                    } else {
+                        room.complete(null);
                     }
-                    for (Region region : leaders) {
-                        if (regions.newerThan(region) == null) {
-                            Region before = regions.get(region.id());
-                            Region known = regions.complete(region);
-                            listener.onRegionSynced(
-                                    new RegionChange(known, before, regions.put(known), null));
-                        }
-                    }
-                    published = regions.snapshot();
-                    then.run();
                 });
-        return handled;
+        return room;
     }
 
     private void begin(LeaderTerm term, Consumer<String> done) {
@@ -296,8 +275,8 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
             return;
         }
         end();
-        regions.startLeadership();
-        Cluster state = new Cluster(regions, ids, random);
+        cache.index().startLeadership();
+        Cluster state = new Cluster(cache.index(), ids, random);
         state.now(nowMillis());
         state.unixMillis(time.wallMillis());
         Scheduling begun = new Scheduling(state);
@@ -312,7 +291,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
                     if (failure == null) {
                         scheduling = begun;
                         early = null;
-                        published = regions.snapshot();
+                        cache.publish();
                     }
                     done.accept(failure);
                 });
@@ -321,6 +300,8 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     private void end() {
         if (ledger != null) {
             ledger.close();
+            // A later bulk build starts from the snapshot, which may lack the last heartbeats.
+            cache.publish();
         }
         ledger = null;
         scheduling = null;
@@ -346,8 +327,8 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         followWallClock(scheduling.cluster());
         sendCommands();
         List<Region> forgotten = scheduling.recovery().takeEvicted();
-        if (regions.takeBucketChanges() || !forgotten.isEmpty()) {
-            published = regions.snapshot();
+        if (cache.index().takeBucketChanges() || !forgotten.isEmpty()) {
+            cache.publish();
             forgotten.forEach(listener::onRegionRemoved);
         }
     }
@@ -425,7 +406,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
 
     @Override
     public RegionReader regions() {
-        return published;
+        return cache.published();
     }
 
     @Override
@@ -433,8 +414,8 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         owner.execute(
                 () -> {
-                    Region known = regions.remove(id);
-                    published = regions.snapshot();
+                    Region known = cache.index().remove(id);
+                    cache.publish();
                     if (known != null && onDisk) {
                         listener.onRegionRemoved(known);
                     }
@@ -448,8 +429,9 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         CompletableFuture<Void> answer = new CompletableFuture<>();
         owner.execute(
                 () -> {
+                    RegionIndex regions = cache.index();
                     regions.scan(KeySpan.ALL, 0).forEach(region -> regions.remove(region.id()));
-                    published = regions.snapshot();
+                    cache.publish();
                     answer.complete(null);
                 });
         return answer;
@@ -487,7 +469,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         boolean more = reports.finishBatch();
         long now = time.monotonicNanos();
         if (!more || now - publishedNanos >= PUBLISH_NANOS) {
-            published = regions.snapshot();
+            cache.publish();
             publishedNanos = now;
         }
         if (more) {
@@ -502,7 +484,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
                 if (region.reported()) {
                     listener.onHeartbeat(scheduling.regionHeartbeat(region));
                 } else {
-                    CarriedRegions.add(regions, region).ifPresent(listener::onHeartbeat);
+                    CarriedRegions.add(cache.index(), region).ifPresent(listener::onHeartbeat);
                 }
             } catch (RuntimeException | StackOverflowError e) {
                 scheduling.cluster().failures().report(HEARTBEAT, e);

@@ -62,6 +62,7 @@ public final class SimRegions implements RecordReader, ClusterListener {
         cluster =
                 new RunningCluster(
                         this::post,
+                        build -> world.at(World.MILLI, build),
                         kv,
                         time,
                         driver,

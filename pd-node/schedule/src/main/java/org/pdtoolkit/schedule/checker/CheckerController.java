@@ -110,7 +110,7 @@ public final class CheckerController {
      *     affinity moves
      */
     List<Operator> check(Region region, DiagnosisListener trail, boolean prepared) {
-        if (region.leader() != null && !cluster.regions().reported(region)) {
+        if (region.hasLeader() && !cluster.regions().reported(region)) {
             // Skip a region that has sent no heartbeat to this PD leader. Its metadata comes from
             // an earlier leadership or from the region syncer, so its size and down peers are
             // unknown.
@@ -157,7 +157,7 @@ public final class CheckerController {
 
     private Operator checkRules(Region region, DiagnosisListener trail) {
         long print = fitCache.fingerprint(region);
-        if (!explaining && fitCache.isCached(region.id(), print)) {
+        if (!explaining && fitCache.isCached(region, print)) {
             return null;
         }
         fitCount++;
@@ -178,7 +178,8 @@ public final class CheckerController {
             recordSkip(RuleChecker.NAME, Reason.REGION_FITS, region, trail);
             if (!pending.isQueued(region.id())) {
                 pending.stopWaiting(region.id());
-                fitCache.add(region.id(), print);
+                // A forecast explains the leader's regions on another thread, under other settings.
+                fitCache.add(region, explaining ? 0 : print);
             }
         }
         return operator;

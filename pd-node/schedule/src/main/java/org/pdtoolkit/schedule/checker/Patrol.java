@@ -459,7 +459,7 @@ public final class Patrol {
      * @param before the region's cached state before the heartbeat, or null
      */
     public void onRegionChanged(Region before, Region region) {
-        boolean reconfigured = before != null && !before.peers().equals(region.peers());
+        boolean reconfigured = before != null && !before.samePeers(region);
         if (reconfigured) {
             queue.remove(region.id());
         }

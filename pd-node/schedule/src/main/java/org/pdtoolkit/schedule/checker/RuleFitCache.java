@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Settings;
-import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
@@ -20,18 +19,9 @@ import org.pdtoolkit.schedule.store.StoreInfo;
  * relevant input changes. The inputs are the region's epoch, leader and rules, the settings, and
  * each store's labels, state, liveness and free space.
  *
- * <p>The inputs are hashed into one fingerprint per region and kept in a table of long pairs with
- * linear probing, so a million regions take 32 MiB.
+ * <p>The inputs are hashed into one fingerprint, which is kept with the region.
  */
 final class RuleFitCache {
-    private static final int SLOTS_MIN = 1 << 10;
-
-    /**
-     * The hash multiplier. It equals that of the region cache's {@code IdMap}, so that a scan of
-     * all regions accesses this hash table sequentially.
-     */
-    private static final long SPREAD = 0x9E3779B97F4A7C15L;
-
     /**
      * The properties of a store on which cached results depend.
      *
@@ -42,10 +32,6 @@ final class RuleFitCache {
 
     private final Cluster cluster;
 
-    /** Each slot holds a region id and its fingerprint. Both are 0 in a free slot. */
-    private long[] table = new long[2 * SLOTS_MIN];
-
-    private int size;
     private boolean disabled;
 
     private Settings settings;
@@ -125,12 +111,12 @@ final class RuleFitCache {
      */
     long fingerprint(Region region) {
         int rules = cluster.rules().stamp(region.span());
-        if (disabled || rules == 0 || region.leader() == null || !region.healthy()) {
+        if (disabled || rules == 0 || !region.hasLeader() || !region.healthy()) {
             return 0;
         }
         if (!troubled.isEmpty()) {
-            for (Peer peer : region.peers()) {
-                if (troubled.contains(peer.storeId())) {
+            for (int peer = 0; peer < region.peerCount(); peer++) {
+                if (troubled.contains(region.storeId(peer))) {
                     return 0;
                 }
             }
@@ -138,7 +124,7 @@ final class RuleFitCache {
         long print = mix(generation, rules);
         print = mix(print, region.epoch().version());
         print = mix(print, region.epoch().confVer());
-        print = mix(print, region.leader().id());
+        print = mix(print, region.leaderId());
         return print == 0 ? 1 : print;
     }
 
@@ -152,8 +138,8 @@ final class RuleFitCache {
         return mixed ^ (mixed >>> 31);
     }
 
-    boolean isCached(long regionId, long print) {
-        return print != 0 && table[find(regionId) + 1] == print;
+    boolean isCached(Region region, long print) {
+        return print != 0 && cluster.regions().isMarked(region, print);
     }
 
     /**
@@ -161,45 +147,9 @@ final class RuleFitCache {
      *
      * @param print the result of {@link #fingerprint} from before the region was checked
      */
-    void add(long regionId, long print) {
-        if (print == 0 || regionId == 0) {
-            return;
-        }
-        // Size the hash table for all regions up front. The region scan inserts regions in hash
-        // order, so in a small table they would all collide in one area.
-        if (table.length / 4 < Math.max(size + 1, cluster.regions().size())) {
-            grow();
-        }
-        put(regionId, print);
-    }
-
-    private void put(long regionId, long print) {
-        int at = find(regionId);
-        size += table[at] == 0 ? 1 : 0;
-        table[at] = regionId;
-        table[at + 1] = print;
-    }
-
-    /** Returns the table index of the region's slot, or of the free slot where it belongs. */
-    private int find(long regionId) {
-        int slots = table.length / 2;
-        int slot = (int) ((regionId * SPREAD) >>> (Long.numberOfLeadingZeros(slots) + 1));
-        while (table[2 * slot] != 0 && table[2 * slot] != regionId) {
-            slot = (slot + 1) & (slots - 1);
-        }
-        return 2 * slot;
-    }
-
-    /** Resizes the table and drops regions that no longer exist after merges. */
-    private void grow() {
-        long[] old = table;
-        int regions = cluster.regions().size();
-        table = new long[2 * Math.max(SLOTS_MIN, 4 * Integer.highestOneBit(regions))];
-        size = 0;
-        for (int at = 0; at < old.length; at += 2) {
-            if (old[at] != 0 && cluster.regions().get(old[at]) != null) {
-                put(old[at], old[at + 1]);
-            }
+    void add(Region region, long print) {
+        if (print != 0) {
+            cluster.regions().mark(region, print);
         }
     }
 }

@@ -1,6 +1,5 @@
 package org.pdtoolkit.schedule.cluster;
 
-import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 
 /** Non-blocking access to the allocator of store, region and peer ids. */
@@ -28,9 +27,9 @@ public interface PeerIds {
     /** Calls {@link #observe(long)} with the ids of a region, its peers and their stores. */
     default boolean observe(Region region) {
         boolean accepted = observe(region.id());
-        for (Peer peer : region.peers()) {
-            accepted &= observe(peer.id());
-            accepted &= observe(peer.storeId());
+        for (int peer = 0; peer < region.peerCount(); peer++) {
+            accepted &= observe(region.peerId(peer));
+            accepted &= observe(region.storeId(peer));
         }
         return accepted;
     }

@@ -1,6 +1,7 @@
 package org.pdtoolkit.schedule.region;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -14,6 +15,9 @@ import java.util.function.Consumer;
  */
 public final class IdMap {
     private static final int BITS = 6;
+
+    /** The levels that {@link #of} builds from sorted hashes. Hardly any regions lie deeper. */
+    private static final int SORTED_LEVELS = 5;
 
     /**
      * The hash multiplier. It is odd, so that distinct ids never collide, and it mixes the upper
@@ -93,6 +97,49 @@ public final class IdMap {
      */
     private static long bit(long id, int level) {
         return 1L << (((id * SPREAD) << (level * BITS)) >>> (Long.SIZE - BITS));
+    }
+
+    /** Builds a map bottom-up. The regions must have distinct ids. */
+    static IdMap of(Region[] regions) {
+        // Each element has the first bits of a region's hash above its index in the array.
+        long[] order = new long[regions.length];
+        for (int i = 0; i < order.length; i++) {
+            long hash = regions[i].id() * SPREAD;
+            order[i] = hash >>> (Long.SIZE - SORTED_LEVELS * BITS) << Integer.SIZE | i;
+        }
+        Arrays.sort(order);
+        IdMap map = new IdMap();
+        map.root = map.build(regions, order, 0, order.length, 0);
+        map.size = regions.length;
+        return map;
+    }
+
+    private Node build(Region[] regions, long[] order, int from, int until, int level) {
+        Node node = new Node(owner);
+        if (level == SORTED_LEVELS) {
+            for (int i = from; i < until; i++) {
+                put(node, regions[(int) order[i]], level);
+            }
+            return node;
+        }
+        int shift = Integer.SIZE + (SORTED_LEVELS - 1 - level) * BITS;
+        for (int i = from; i < until; i++) {
+            // A shift uses only the lowest six bits of its distance.
+            node.used |= 1L << (order[i] >>> shift);
+        }
+        node.slots = new Object[Long.bitCount(node.used)];
+        for (int first = from, at = 0; first < until; at++) {
+            int end = first + 1;
+            while (end < until && order[end] >>> shift == order[first] >>> shift) {
+                end++;
+            }
+            node.slots[at] =
+                    end - first == 1
+                            ? regions[(int) order[first]]
+                            : build(regions, order, first, end, level + 1);
+            first = end;
+        }
+        return node;
     }
 
     IdMap copy() {

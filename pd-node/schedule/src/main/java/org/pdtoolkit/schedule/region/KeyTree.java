@@ -1,6 +1,8 @@
 package org.pdtoolkit.schedule.region;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
@@ -122,6 +124,39 @@ final class KeyTree {
             }
             Arrays.fill(slots, from, count, null);
             count = from;
+        }
+    }
+
+    /** Builds a tree bottom-up, from entries in key order. All nodes but the last ones are full. */
+    static final class Builder {
+        private final KeyTree tree = new KeyTree();
+        private final List<Node> leaves = new ArrayList<>();
+        private Node last;
+
+        void append(RegionStart place) {
+            if (last == null || last.count == FANOUT) {
+                last = new Node(tree.owner, true, place.start());
+                leaves.add(last);
+            }
+            last.slots[last.count++] = place;
+            last.size++;
+        }
+
+        /** Returns the tree. Call this once. */
+        KeyTree build() {
+            List<Node> level = leaves;
+            while (level.size() > 1) {
+                List<Node> parents = new ArrayList<>();
+                for (int i = 0; i < level.size(); i++) {
+                    if (i % FANOUT == 0) {
+                        parents.add(new Node(tree.owner, false, level.get(i).low));
+                    }
+                    parents.get(i / FANOUT).insert(i % FANOUT, level.get(i));
+                }
+                level = parents;
+            }
+            tree.root = level.isEmpty() ? null : level.get(0);
+            return tree;
         }
     }
 
@@ -257,7 +292,7 @@ final class KeyTree {
         if (place.start().compareTo(node.low) < 0) {
             node.low = place.start();
         }
-        // Stored regions are loaded in key order, so try the last slot first.
+        // New tables are split off the last region, so try the last slot first.
         int last = node.count - 1;
         boolean appends = last >= 0 && node.keyOf(node.slots[last]).compareTo(place.start()) <= 0;
         int at = appends ? last : node.floor(place.start());

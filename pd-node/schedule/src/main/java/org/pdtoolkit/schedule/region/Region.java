@@ -1,6 +1,7 @@
 package org.pdtoolkit.schedule.region;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.pdtoolkit.bytes.Bytes;
@@ -12,7 +13,7 @@ import org.pdtoolkit.bytes.Bytes;
  * once where it must not change, as in a sort. The cache may hold millions of instances, so every
  * field costs memory.
  */
-public final class Region {
+public final class Region extends FlowFields {
     /**
      * A peer that has stopped responding to its leader.
      *
@@ -20,37 +21,58 @@ public final class Region {
      */
     public record DownPeer(Peer peer, long seconds) {}
 
+    /**
+     * The properties that most regions lack, and for which they share {@link #NONE}.
+     *
+     * @param foreignLeader the leader if it equals none of the peers, otherwise null
+     */
+    private record Extras(
+            Bytes rest,
+            List<DownPeer> downPeers,
+            List<Peer> pendingPeers,
+            RegionDetails details,
+            Peer foreignLeader) {
+        static final Extras NONE =
+                new Extras(Bytes.EMPTY, List.of(), List.of(), RegionDetails.NONE, null);
+
+        static Extras of(Builder from, Peer foreignLeader) {
+            boolean none =
+                    from.rest.isEmpty()
+                            && from.downPeers.isEmpty()
+                            && from.pendingPeers.isEmpty()
+                            && from.details == RegionDetails.NONE
+                            && foreignLeader == null;
+            return none
+                    ? NONE
+                    : new Extras(
+                            from.rest,
+                            List.copyOf(from.downPeers),
+                            List.copyOf(from.pendingPeers),
+                            from.details,
+                            foreignLeader);
+        }
+    }
+
     private final long id;
     private final long version;
     private final long confVer;
     private final long term;
-    private final Bytes rest;
 
-    // The next four fields are effectively final: shareWith() and shareKeys() only replace them
+    // The next three fields are effectively final: shareWith() and shareKeys() only replace them
     // with equal instances, to save memory.
     private Bytes start;
     private Bytes end;
-    private List<Peer> peers;
-    private Peer leader;
 
-    private final List<DownPeer> downPeers;
-    private final List<Peer> pendingPeers;
-    private final RegionDetails details;
+    /** The peers, in the layout of {@link PeerList}. */
+    private long[] peers;
 
-    // The fields of a RegionFlow. An object per heartbeat would live for minutes among older ones,
-    // and the garbage collector would pause to copy it. Written under this object's lock.
-    private volatile long sizeMib;
-    private volatile long keys;
-    private long writtenBytes;
-    private long writtenKeys;
-    private long readBytes;
-    private long readKeys;
-    private long queries;
-    private long cpuMillis;
-    private long intervalSeconds;
-    private long writtenQueries;
-    private int kvMib;
-    private int columnarMib;
+    /** The leader's position among the peers, or -1. */
+    private final short leaderIndex;
+
+    private final Extras extras;
+
+    /** See {@link RegionIndex#mark}. Accessed only by the "regions" thread. */
+    long mark;
 
     /**
      * Identifies the PD leadership period in which this region's heartbeat arrived: the value of
@@ -68,49 +90,47 @@ public final class Region {
     private static final int JUST_NOW = -1;
 
     private Region(Builder from) {
+        super(from.flow);
         id = from.id;
         version = from.version;
         confVer = from.confVer;
         term = from.term;
-        rest = from.rest;
         start = from.span.start();
         end = from.span.end();
-        peers = List.copyOf(from.peers);
-        leader = canonical(from.leader);
-        downPeers = List.copyOf(from.downPeers);
-        pendingPeers = List.copyOf(from.pendingPeers);
-        details = from.details;
+        peers = PeerList.pack(from.peers);
+        leaderIndex = indexOf(from.leader);
+        extras = Extras.of(from, leaderIndex < 0 ? from.leader : null);
         reportedIn = from.reportedIn;
-        setFlow(from.flow);
     }
 
-    /** Replaces the size and load, also for the snapshots that contain this region. */
-    synchronized void overwriteFlow(RegionFlow flow) {
-        setFlow(flow);
+    private Region(Region from, RegionFlow flow) {
+        super(flow);
+        id = from.id;
+        version = from.version;
+        confVer = from.confVer;
+        term = from.term;
+        start = from.start;
+        end = from.end;
+        peers = from.peers;
+        leaderIndex = from.leaderIndex;
+        extras = from.extras;
+        reportedIn = from.reportedIn;
     }
 
-    private void setFlow(RegionFlow flow) {
-        sizeMib = flow.sizeMib();
-        keys = flow.keys();
-        writtenBytes = flow.writtenBytes();
-        writtenKeys = flow.writtenKeys();
-        readBytes = flow.readBytes();
-        readKeys = flow.readKeys();
-        queries = flow.queries();
-        cpuMillis = flow.cpuMillis();
-        intervalSeconds = flow.intervalSeconds();
-        writtenQueries = flow.writtenQueries();
-        kvMib = flow.kvMib();
-        columnarMib = flow.columnarMib();
+    private short indexOf(Peer peer) {
+        int index = peer == null ? -1 : PeerList.indexOfId(peers, peer.id());
+        boolean found =
+                index >= 0 && index <= Short.MAX_VALUE && PeerList.peer(peers, index).equals(peer);
+        return (short) (found ? index : -1);
     }
 
-    /**
-     * Returns the element of the region's peer list that equals {@code peer}, if any, so that no
-     * duplicate object is retained.
-     */
-    private Peer canonical(Peer peer) {
-        Peer own = peer == null ? null : peer(peer.id());
-        return own != null && own.equals(peer) ? own : peer;
+    /** Returns a copy whose size and load no later heartbeat changes. */
+    public Region frozen() {
+        return withFlow(flow());
+    }
+
+    Region withFlow(RegionFlow flow) {
+        return new Region(this, flow);
     }
 
     /**
@@ -119,19 +139,23 @@ public final class Region {
      */
     void shareWith(Region known) {
         shareKeys(known.start, known.end);
-        if (peers.equals(known.peers)) {
+        if (peers != known.peers && samePeers(known)) {
             peers = known.peers;
-            leader = canonical(leader);
         }
     }
 
     /**
      * Replaces the start and end keys with the given instances where they are equal, so that
-     * adjacent regions share key objects. Either argument may be null.
+     * adjacent regions share key objects. Either argument may be null. Writes nothing if they
+     * already do, because G1 spends microseconds on each reference that is stored in an old object.
      */
     void shareKeys(Bytes knownStart, Bytes knownEnd) {
-        start = start.equals(knownStart) ? knownStart : start;
-        end = end.equals(knownEnd) ? knownEnd : end;
+        if (start != knownStart && start.equals(knownStart)) {
+            start = knownStart;
+        }
+        if (end != knownEnd && end.equals(knownEnd)) {
+            end = knownEnd;
+        }
     }
 
     /** Returns the region id, which is unsigned. */
@@ -161,18 +185,62 @@ public final class Region {
     }
 
     public List<Peer> peers() {
-        return peers;
+        return new PeerList(peers);
+    }
+
+    /** Returns whether the regions have equal peers in the same order. */
+    public boolean samePeers(Region other) {
+        return Arrays.equals(peers, other.peers);
+    }
+
+    /** Returns the size of {@link #peers}. Scans of all regions use this to create no objects. */
+    public int peerCount() {
+        return PeerList.count(peers);
+    }
+
+    /** Returns the id of the peer at an index below {@link #peerCount}. */
+    public long peerId(int index) {
+        return PeerList.id(peers, index);
+    }
+
+    /** Returns the store of the peer at an index below {@link #peerCount}. */
+    public long storeId(int index) {
+        return PeerList.storeId(peers, index);
+    }
+
+    /** Returns the role of the peer at an index below {@link #peerCount}. */
+    public PeerRole role(int index) {
+        return PeerList.role(peers, index);
+    }
+
+    /** Returns whether the peer at an index below {@link #peerCount} is a witness. */
+    public boolean isWitness(int index) {
+        return PeerList.isWitness(peers, index);
     }
 
     /** Returns the leader, or null if it is unknown. */
     public Peer leader() {
-        return leader;
+        return leaderIndex < 0 ? extras.foreignLeader : PeerList.peer(peers, leaderIndex);
+    }
+
+    public boolean hasLeader() {
+        return leaderIndex >= 0 || extras.foreignLeader != null;
+    }
+
+    /** Returns the leader's peer id. The region must {@linkplain #hasLeader have a leader}. */
+    public long leaderId() {
+        return leaderIndex < 0 ? extras.foreignLeader.id() : peerId(leaderIndex);
+    }
+
+    /** Returns the leader's store. The region must {@linkplain #hasLeader have a leader}. */
+    public long leaderStoreId() {
+        return leaderIndex < 0 ? extras.foreignLeader.storeId() : storeId(leaderIndex);
     }
 
     /** Returns whether the leader is known and is one of the region's voters. */
     public boolean hasValidLeader() {
-        Peer own = leader == null ? null : peer(leader.id());
-        return own != null && own.storeId() == leader.storeId() && !own.isLearner();
+        int own = hasLeader() ? PeerList.indexOfId(peers, leaderId()) : -1;
+        return own >= 0 && storeId(own) == leaderStoreId() && role(own) != PeerRole.LEARNER;
     }
 
     /** Returns the Raft term from the heartbeat, or 0 if it is unknown. */
@@ -185,47 +253,20 @@ public final class Region {
      * versions. The bytes are passed through unchanged, and are empty for almost all regions.
      */
     public Bytes rest() {
-        return rest;
+        return extras.rest;
     }
 
     public List<DownPeer> downPeers() {
-        return downPeers;
+        return extras.downPeers;
     }
 
     /** Returns the peers that lag behind in the log or lack data. */
     public List<Peer> pendingPeers() {
-        return pendingPeers;
-    }
-
-    /** Returns the size and load, all from one heartbeat. */
-    public synchronized RegionFlow flow() {
-        return new RegionFlow(
-                sizeMib,
-                keys,
-                writtenBytes,
-                writtenKeys,
-                readBytes,
-                readKeys,
-                queries,
-                cpuMillis,
-                intervalSeconds,
-                writtenQueries,
-                kvMib,
-                columnarMib);
-    }
-
-    /** Returns {@link RegionFlow#sizeMib}, without a lock. */
-    public long sizeMib() {
-        return sizeMib;
-    }
-
-    /** Returns {@link RegionFlow#keys}, without a lock. */
-    public long keys() {
-        return keys;
+        return extras.pendingPeers;
     }
 
     public RegionDetails details() {
-        return details;
+        return extras.details;
     }
 
     /**
@@ -262,10 +303,10 @@ public final class Region {
     }
 
     private boolean sameLeader(Region other) {
-        if (leader == null || other.leader == null) {
-            return leader == null && other.leader == null;
+        if (!hasLeader() || !other.hasLeader()) {
+            return hasLeader() == other.hasLeader();
         }
-        return leader.id() == other.leader.id() && leader.storeId() == other.leader.storeId();
+        return leaderId() == other.leaderId() && leaderStoreId() == other.leaderStoreId();
     }
 
     /**
@@ -277,10 +318,10 @@ public final class Region {
         return sameKeys(other)
                 && sameEpoch(other)
                 && rest().equals(other.rest())
-                && peers.equals(other.peers)
+                && samePeers(other)
                 && sameLeader(other)
                 && sameUnhealthyPeers(other)
-                && details.equals(other.details.inheriting(details));
+                && details().equals(other.details().inheriting(details()));
     }
 
     /** Returns whether the same peers are down and pending, ignoring the down time. */
@@ -288,9 +329,9 @@ public final class Region {
         if (healthy() && other.healthy()) {
             return true;
         }
-        return samePeerIds(pendingPeers, other.pendingPeers)
-                && downPeers.size() == other.downPeers.size()
-                && downPeers.stream().allMatch(down -> other.down(down.peer().id()) != null);
+        return samePeerIds(pendingPeers(), other.pendingPeers())
+                && downPeers().size() == other.downPeers().size()
+                && downPeers().stream().allMatch(down -> other.down(down.peer().id()) != null);
     }
 
     private static boolean samePeerIds(List<Peer> some, List<Peer> others) {
@@ -304,29 +345,21 @@ public final class Region {
 
     /** Returns the peer on the store, or null if there is none. */
     public Peer peerOn(long storeId) {
-        for (Peer peer : peers) {
-            if (peer.storeId() == storeId) {
-                return peer;
-            }
-        }
-        return null;
+        int index = PeerList.indexOfStore(peers, storeId);
+        return index < 0 ? null : PeerList.peer(peers, index);
     }
 
     /** Returns the peer with the id, or null if there is none. */
     public Peer peer(long peerId) {
-        for (Peer peer : peers) {
-            if (peer.id() == peerId) {
-                return peer;
-            }
-        }
-        return null;
+        int index = PeerList.indexOfId(peers, peerId);
+        return index < 0 ? null : PeerList.peer(peers, index);
     }
 
     public boolean isPending(long peerId) {
-        if (pendingPeers.isEmpty()) {
+        if (healthy()) {
             return false;
         }
-        for (Peer peer : pendingPeers) {
+        for (Peer peer : pendingPeers()) {
             if (peer.id() == peerId) {
                 return true;
             }
@@ -336,10 +369,10 @@ public final class Region {
 
     /** Returns the peer's down status, or null if it is not reported down. */
     public DownPeer down(long peerId) {
-        if (downPeers.isEmpty()) {
+        if (healthy()) {
             return null;
         }
-        for (DownPeer down : downPeers) {
+        for (DownPeer down : downPeers()) {
             if (down.peer().id() == peerId) {
                 return down;
             }
@@ -349,8 +382,8 @@ public final class Region {
 
     /** Returns whether the region is in a joint configuration. */
     public boolean inJointState() {
-        for (Peer peer : peers) {
-            if (peer.role().joint()) {
+        for (int i = 0; i < peerCount(); i++) {
+            if (role(i).joint()) {
                 return true;
             }
         }
@@ -359,17 +392,18 @@ public final class Region {
 
     /** Returns whether the region has no down or pending peers. */
     public boolean healthy() {
-        return downPeers.isEmpty() && pendingPeers.isEmpty();
+        return extras == Extras.NONE || (downPeers().isEmpty() && pendingPeers().isEmpty());
     }
 
     public Builder toBuilder() {
-        Builder builder = new Builder(id).span(span()).epoch(epoch()).peers(peers).leader(leader);
+        Builder builder =
+                new Builder(id).span(span()).epoch(epoch()).peers(peers()).leader(leader());
         builder.term = term;
-        builder.rest = rest;
-        builder.downPeers = downPeers;
-        builder.pendingPeers = pendingPeers;
+        builder.rest = rest();
+        builder.downPeers = downPeers();
+        builder.pendingPeers = pendingPeers();
         builder.flow = flow();
-        builder.details = details;
+        builder.details = details();
         builder.reportedIn = reportedIn;
         return builder;
     }

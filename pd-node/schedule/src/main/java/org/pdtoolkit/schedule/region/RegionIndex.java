@@ -1,9 +1,13 @@
 package org.pdtoolkit.schedule.region;
 
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
 
@@ -11,16 +15,26 @@ import org.pdtoolkit.bytes.Bytes;
  * The region cache, indexed by key, by id and by store. Regions never overlap.
  *
  * <p>A heartbeat goes through {@link #newerThan}, {@link #complete}, {@link #needsUpdate}, and
- * {@link #updateFlow} or {@link #put}, in this order.
+ * {@link #updateFlow} or {@link #put}, in this order. Other regions come through {@link
+ * RegionSource}.
  *
  * <p>Not thread-safe; use only on the "regions" thread. Other threads read {@link #snapshot()}.
  */
 public final class RegionIndex extends Regions {
     private static final int SIZE_SAMPLE = 4_096;
 
+    /** Each task that builds the indexes of some stores reads all regions, so more gain little. */
+    private static final int STORE_TASKS_MAX = 4;
+
     private final Map<Long, StoreRegions> byStore = new HashMap<>();
     private long sizeMib;
     private int reported;
+    private int withDownPeers;
+    private int withPendingPeers;
+
+    /** The number of regions by their number of peers. The last element counts all larger ones. */
+    private final int[] byPeerCount = new int[RegionValidator.PEERS_MAX + 2];
+
     private boolean bucketsChanged;
 
     /**
@@ -30,6 +44,87 @@ public final class RegionIndex extends Regions {
     private KeySpan overlapKeys;
 
     private List<Region> overlaps = List.of();
+
+    /** Creates an empty index. */
+    public RegionIndex() {}
+
+    /** Returns an index without stores on the trees of a snapshot. It must not be changed. */
+    static RegionIndex readOnly(Regions snapshot) {
+        RegionIndex index = withSettingsOf(snapshot);
+        index.byId = snapshot.byId;
+        index.byStart = snapshot.byStart;
+        index.joints = snapshot.joints;
+        return index;
+    }
+
+    private static RegionIndex withSettingsOf(Regions other) {
+        RegionIndex index = new RegionIndex();
+        index.leadership = other.leadership;
+        index.bucketsEnabled = other.bucketsEnabled;
+        return index;
+    }
+
+    /**
+     * Builds an index bottom-up.
+     *
+     * @param sorted regions in key order that do not overlap and have distinct ids
+     * @param replaced the index whose leadership and settings the new one takes over
+     */
+    static RegionIndex of(Region[] sorted, Regions replaced, Parallel parallel) {
+        RegionIndex index = withSettingsOf(replaced);
+        RegionStart[] places = index.buildKeyTree(sorted);
+        List<Runnable> tasks = new ArrayList<>();
+        tasks.add(() -> index.byId = IdMap.of(sorted));
+        int shares = Math.max(1, Math.min(parallel.threads() - 1, STORE_TASKS_MAX));
+        List<Map<Long, StoreRegions.Builder>> stores = new ArrayList<>();
+        for (int i = 0; i < shares; i++) {
+            int share = i;
+            Map<Long, StoreRegions.Builder> some = new HashMap<>();
+            stores.add(some);
+            LongPredicate wanted = id -> Math.floorMod(Long.hashCode(id), shares) == share;
+            tasks.add(() -> index.collect(sorted, places, wanted, some));
+        }
+        parallel.runAll(tasks);
+        stores.forEach(some -> some.forEach((id, store) -> index.byStore.put(id, store.build())));
+        return index;
+    }
+
+    private RegionStart[] buildKeyTree(Region[] sorted) {
+        RegionStart[] places = new RegionStart[sorted.length];
+        KeyTree.Builder tree = new KeyTree.Builder();
+        for (int i = 0; i < sorted.length; i++) {
+            Region region = sorted[i];
+            if (i + 1 < sorted.length) {
+                Bytes next = sorted[i + 1].startKey();
+                // Readers of a published region may see either instance of the key.
+                region.shareKeys(null, next);
+                joints += region.endKey() == next ? 1 : 0;
+            }
+            places[i] = new RegionStart(region.startKey(), region.id());
+            tree.append(places[i]);
+            count(region, 1);
+        }
+        byStart = tree.build();
+        return places;
+    }
+
+    private void collect(
+            Region[] sorted,
+            RegionStart[] places,
+            LongPredicate wantedStore,
+            Map<Long, StoreRegions.Builder> stores) {
+        Function<Long, StoreRegions.Builder> create = id -> new StoreRegions.Builder(this);
+        for (int i = 0; i < sorted.length; i++) {
+            Region region = sorted[i];
+            RegionFlow flow = region.flow();
+            for (int peer = 0; peer < region.peerCount(); peer++) {
+                if (wantedStore.test(region.storeId(peer))) {
+                    stores.computeIfAbsent(region.storeId(peer), create)
+                            .append(places[i], region, flow, peer);
+                }
+            }
+        }
+    }
 
     /**
      * Returns the cached region that makes {@code candidate} stale, or null if there is none. That
@@ -100,7 +195,7 @@ public final class RegionIndex extends Regions {
                 known == null
                         ? report.flow().withSize(1, report.keys())
                         : report.flow().withSize(known.sizeMib(), known.keys());
-        return report.toBuilder().flow(flow).build();
+        return report.withFlow(flow);
     }
 
     /**
@@ -134,7 +229,7 @@ public final class RegionIndex extends Regions {
                 || !Objects.equals(known.leader(), report.leader())) {
             return null;
         }
-        Region before = known.toBuilder().build();
+        Region before = known.frozen();
         known.overwriteFlow(report.flow());
         replaceOnStores(before, known);
         return before;
@@ -151,8 +246,9 @@ public final class RegionIndex extends Regions {
         if (known != null && known.sameKeys(region)) {
             overlapKeys = null;
             region.shareWith(known);
+            region.mark = known.mark;
             byId.put(region);
-            if (known.peers().equals(region.peers())) {
+            if (known.samePeers(region)) {
                 replaceOnStores(known, region);
             } else {
                 leaveStores(known);
@@ -214,20 +310,52 @@ public final class RegionIndex extends Regions {
         return changed;
     }
 
-    /** Returns whether the region follows all cached ones, as each does while they are loaded. */
+    /** Returns whether the region follows all cached ones. */
     private boolean isBeyondLast(Region region) {
         Region last = last();
         return last == null
                 || (!last.endKey().isEmpty() && last.endKey().compareTo(region.startKey()) <= 0);
     }
 
-    private List<Region> overlaps(Region region) {
+    List<Region> overlaps(Region region) {
+        if (size() == 0) {
+            return List.of();
+        }
         KeySpan keys = region.span();
         if (!keys.equals(overlapKeys)) {
             overlaps = isBeyondLast(region) ? List.of() : scan(keys, 0);
             overlapKeys = keys;
         }
         return overlaps;
+    }
+
+    /**
+     * Lets a region that waits to be added reuse the keys and peers of the cached one, and the end
+     * key of its predecessor. This is much cheaper while the region is new than during the build.
+     *
+     * @param previous the region that arrived before it, or null
+     */
+    public void share(Region waiting, Region previous) {
+        if (previous != null) {
+            waiting.shareKeys(previous.endKey(), null);
+        }
+        Region known = get(waiting.id());
+        if (known != null) {
+            waiting.shareWith(known);
+        }
+    }
+
+    /**
+     * Stores a hash with a cached region, for a cache of checks that needs no table of its own. It
+     * stays until the region's keys change or this member becomes leader again.
+     */
+    public void mark(Region region, long hash) {
+        region.mark = hash + leadership;
+    }
+
+    /** Returns whether {@code hash} is the region's last {@link #mark}. */
+    public boolean isMarked(Region region, long hash) {
+        return region.mark == hash + leadership;
     }
 
     /** Removes a region and returns it, or returns null if it was not cached. */
@@ -249,16 +377,16 @@ public final class RegionIndex extends Regions {
 
     private void enterStores(Region region, RegionStart place) {
         count(region, 1);
-        for (Peer peer : region.peers()) {
-            byStore.computeIfAbsent(peer.storeId(), id -> new StoreRegions(this))
+        for (int peer = 0; peer < region.peerCount(); peer++) {
+            byStore.computeIfAbsent(region.storeId(peer), id -> new StoreRegions(this))
                     .add(place, region, peer);
         }
     }
 
     private void leaveStores(Region region) {
         count(region, -1);
-        for (Peer peer : region.peers()) {
-            byStore.get(peer.storeId()).remove(region, peer);
+        for (int peer = 0; peer < region.peerCount(); peer++) {
+            byStore.get(region.storeId(peer)).remove(region, peer);
         }
     }
 
@@ -266,14 +394,32 @@ public final class RegionIndex extends Regions {
     private void replaceOnStores(Region known, Region region) {
         count(known, -1);
         count(region, 1);
-        for (Peer peer : region.peers()) {
-            byStore.get(peer.storeId()).replace(known, region, peer);
+        for (int peer = 0; peer < region.peerCount(); peer++) {
+            byStore.get(region.storeId(peer)).replace(known, region, peer);
         }
     }
 
     private void count(Region region, int sign) {
         sizeMib += sign * region.sizeMib();
         reported += reported(region) ? sign : 0;
+        withDownPeers += region.downPeers().isEmpty() ? 0 : sign;
+        withPendingPeers += region.pendingPeers().isEmpty() ? 0 : sign;
+        byPeerCount[Math.min(region.peerCount(), byPeerCount.length - 1)] += sign;
+    }
+
+    /** Returns the number of regions with a down peer. */
+    public int withDownPeers() {
+        return withDownPeers;
+    }
+
+    /** Returns the number of regions with a pending peer. */
+    public int withPendingPeers() {
+        return withPendingPeers;
+    }
+
+    /** Returns the number of regions with fewer than {@code peers} peers. */
+    public int withFewerPeers(long peers) {
+        return Arrays.stream(byPeerCount).limit(peers).sum();
     }
 
     /** Returns the ids of the stores that hold a peer of a cached region. */

@@ -1,9 +1,7 @@
 package org.pdtoolkit.schedule.region;
 
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.pdtoolkit.bytes.Bytes;
@@ -70,31 +68,10 @@ public interface RegionReader {
     /** Visits all regions, in an order that depends only on their ids. */
     void each(Consumer<Region> action);
 
-    /** Returns the top regions by {@code measure}, in descending order. Lower ids win ties. */
+    /** Returns the top regions by {@code measure}; see {@link RegionRanking}. */
     default List<Region> largest(ToLongFunction<Region> measure, int limit) {
-        // Each region is measured once, because its load can change during the scan.
-        record Ranked(long value, Region region) {
-            boolean isBelow(long otherValue, Region other) {
-                return value != otherValue
-                        ? value < otherValue
-                        : Long.compareUnsigned(other.id(), region.id()) < 0;
-            }
-        }
-        Comparator<Ranked> rising =
-                Comparator.comparingLong(Ranked::value)
-                        .thenComparing(
-                                (a, b) -> Long.compareUnsigned(b.region.id(), a.region.id()));
-        PriorityQueue<Ranked> best = new PriorityQueue<>(rising);
-        each(
-                region -> {
-                    long value = measure.applyAsLong(region);
-                    if (best.size() < limit) {
-                        best.add(new Ranked(value, region));
-                    } else if (limit > 0 && best.peek().isBelow(value, region)) {
-                        best.remove();
-                        best.add(new Ranked(value, region));
-                    }
-                });
-        return best.stream().sorted(rising.reversed()).map(Ranked::region).toList();
+        RegionRanking ranking = new RegionRanking(measure, limit);
+        each(region -> ranking.offer(region, copy -> true));
+        return ranking.result();
     }
 }

@@ -1,7 +1,5 @@
 package org.pdtoolkit.schedule.region;
 
-import java.util.List;
-
 /**
  * Rejects regions that {@link RegionIndex} cannot hold. Every source of regions calls it first:
  * heartbeats, the leader's sync stream, the region files, stored records and recovery reports.
@@ -30,14 +28,13 @@ public final class RegionValidator {
         if (!region.endKey().isEmpty() && region.startKey().compareTo(region.endKey()) >= 0) {
             return "start_key must be less than end_key";
         }
-        List<Peer> peers = region.peers();
-        if (peers.size() > PEERS_MAX) {
+        if (region.peerCount() > PEERS_MAX) {
             return "the region has more than " + PEERS_MAX + " peers";
         }
-        for (int i = 1; i < peers.size(); i++) {
-            long storeId = peers.get(i).storeId();
+        for (int i = 1; i < region.peerCount(); i++) {
+            long storeId = region.storeId(i);
             for (int k = 0; k < i; k++) {
-                if (peers.get(k).storeId() == storeId) {
+                if (region.storeId(k) == storeId) {
                     return "the region has two peers on store " + Long.toUnsignedString(storeId);
                 }
             }

@@ -14,8 +14,9 @@ class Regions implements RegionReader {
     /** The number of regions that a scan looks up together. */
     private static final int LOOKUP_BATCH = 128;
 
-    final IdMap byId;
-    final KeyTree byStart;
+    // Only the construction of an index in bulk replaces these two.
+    IdMap byId;
+    KeyTree byStart;
 
     /** Incremented each time this member becomes PD leader. */
     int leadership;

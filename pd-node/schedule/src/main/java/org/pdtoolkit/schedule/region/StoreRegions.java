@@ -1,6 +1,7 @@
 package org.pdtoolkit.schedule.region;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -47,39 +48,70 @@ public final class StoreRegions {
         }
     }
 
-    void add(RegionStart place, Region region, Peer peer) {
-        for (Part part : PARTS) {
-            if (isPart(part, region, peer)) {
-                places[part.ordinal()].put(place);
-            }
+    /** Collects the regions of a store in key order, and builds its trees bottom-up. */
+    static final class Builder {
+        private final StoreRegions store;
+        private final KeyTree.Builder[] trees = new KeyTree.Builder[PARTS.length];
+
+        Builder(Regions regions) {
+            store = new StoreRegions(regions);
+            Arrays.setAll(trees, part -> new KeyTree.Builder());
         }
-        count(region, peer, 1);
+
+        void append(RegionStart place, Region region, RegionFlow flow, int peer) {
+            int parts = parts(region, peer);
+            for (int part = 0; part < PARTS.length; part++) {
+                if (has(parts, part)) {
+                    trees[part].append(place);
+                }
+            }
+            store.count(region, flow, parts, 1);
+        }
+
+        StoreRegions build() {
+            Arrays.setAll(store.places, part -> trees[part].build());
+            return store;
+        }
     }
 
-    void remove(Region region, Peer peer) {
-        for (Part part : PARTS) {
-            if (isPart(part, region, peer)) {
-                places[part.ordinal()].remove(region.startKey());
+    /**
+     * Adds a region.
+     *
+     * @param peer the index of this store's peer in the region, as in the next methods
+     */
+    void add(RegionStart place, Region region, int peer) {
+        int parts = parts(region, peer);
+        for (int part = 0; part < PARTS.length; part++) {
+            if (has(parts, part)) {
+                places[part].put(place);
             }
         }
-        count(region, peer, -1);
+        count(region, region.flow(), parts, 1);
+    }
+
+    void remove(Region region, int peer) {
+        int parts = parts(region, peer);
+        for (int part = 0; part < PARTS.length; part++) {
+            if (has(parts, part)) {
+                places[part].remove(region.startKey());
+            }
+        }
+        count(region, region.flow(), parts, -1);
     }
 
     /** Replaces a region that keeps its keys and this peer. Most peers keep their category too. */
-    void replace(Region known, Region region, Peer peer) {
-        for (Part part : PARTS) {
-            boolean was = isPart(part, known, peer);
-            if (was == isPart(part, region, peer)) {
-                continue;
-            }
-            if (was) {
-                places[part.ordinal()].remove(region.startKey());
-            } else {
-                places[part.ordinal()].put(regions.byStart.atOrBelow(region.startKey()));
+    void replace(Region known, Region region, int peer) {
+        int before = parts(known, peer);
+        int after = parts(region, peer);
+        for (int part = 0; before != after && part < PARTS.length; part++) {
+            if (has(before & ~after, part)) {
+                places[part].remove(region.startKey());
+            } else if (has(after & ~before, part)) {
+                places[part].put(regions.byStart.atOrBelow(region.startKey()));
             }
         }
-        count(known, peer, -1);
-        count(region, peer, 1);
+        count(known, known.flow(), before, -1);
+        count(region, region.flow(), after, 1);
     }
 
     /**
@@ -87,11 +119,10 @@ public final class StoreRegions {
      *
      * @param sign 1 to add, -1 to subtract
      */
-    private void count(Region region, Peer peer, int sign) {
-        RegionFlow flow = region.flow();
-        for (Part part : PARTS) {
-            if (isPart(part, region, peer)) {
-                sizesMib[part.ordinal()] += sign * flow.sizeMib();
+    private void count(Region region, RegionFlow flow, int parts, int sign) {
+        for (int part = 0; part < PARTS.length; part++) {
+            if (has(parts, part)) {
+                sizesMib[part] += sign * flow.sizeMib();
             }
         }
         reported += regions.reported(region) ? sign : 0;
@@ -101,14 +132,24 @@ public final class StoreRegions {
 
     /** Returns whether a peer of the region is in the category. */
     public static boolean isPart(Part part, Region region, Peer peer) {
-        boolean leads = region.leader() != null && region.leader().id() == peer.id();
-        return switch (part) {
-            case LEADER -> leads && !peer.isLearner();
-            case FOLLOWER -> !leads && !peer.isLearner();
-            case LEARNER -> peer.isLearner();
-            case WITNESS -> peer.witness();
-            case PENDING -> region.isPending(peer.id());
-        };
+        return has(parts(region, peer.id(), peer.role(), peer.witness()), part.ordinal());
+    }
+
+    private static int parts(Region region, int peer) {
+        return parts(region, region.peerId(peer), region.role(peer), region.isWitness(peer));
+    }
+
+    /** Returns the categories of a peer, with one bit for each {@link Part}. */
+    private static int parts(Region region, long peerId, PeerRole role, boolean witness) {
+        boolean leads = region.hasLeader() && region.leaderId() == peerId;
+        Part main = role == PeerRole.LEARNER ? Part.LEARNER : leads ? Part.LEADER : Part.FOLLOWER;
+        return 1 << main.ordinal()
+                | (witness ? 1 << Part.WITNESS.ordinal() : 0)
+                | (region.isPending(peerId) ? 1 << Part.PENDING.ordinal() : 0);
+    }
+
+    private static boolean has(int parts, int part) {
+        return (parts & 1 << part) != 0;
     }
 
     public int count(Part part) {

@@ -3,9 +3,12 @@ package org.pdtoolkit.schedule.scheduler;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -115,12 +118,17 @@ final class LeaderBalancer {
         }
 
         private void sort() {
+            // This runs after each operator, so each store is scored only once.
+            Map<Store, Double> scores = new IdentityHashMap<>();
+            Function<Store, Double> scorer = balance::score;
+            Comparator<Store> byScore =
+                    Comparator.comparing(store -> scores.computeIfAbsent(store, scorer));
             sources.sort(
                     Comparator.comparing(Store::removing)
-                            .thenComparingDouble(balance::score)
+                            .thenComparing(byScore)
                             .reversed()
                             .thenComparing(NEWEST));
-            targets.sort(Comparator.comparingDouble(balance::score).thenComparing(NEWEST));
+            targets.sort(byScore.thenComparing(NEWEST));
             highestSource =
                     sourceIds.stream()
                             .map(cluster.stores()::get)

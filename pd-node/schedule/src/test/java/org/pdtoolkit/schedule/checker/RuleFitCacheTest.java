@@ -26,6 +26,9 @@ class RuleFitCacheTest {
      * placement rules instead of being found in the cache.
      */
     private int fits(int checks) {
+        if (scenario.cluster.regions().get(region.id()) != region) {
+            scenario.cluster.regions().put(region);
+        }
         int before = scenario.check().fitCount();
         scenario.check().fitCache().refresh();
         for (int i = 0; i < checks; i++) {
@@ -108,19 +111,29 @@ class RuleFitCacheTest {
     }
 
     @Test
-    void cachesThousandsOfRegionsUntilTheyAreMerged() {
-        RuleFitCache fine = scenario.check().fitCache();
-        for (long id = 1; id <= 4_000; id++) {
-            if (id % 2 == 0) {
-                String start = "k" + (10_000 + id);
-                scenario.cluster.regions().put(Fixture.region(id, start, start + "~", "1*"));
-            }
-            fine.add(id, id * 31);
-        }
-        for (long id = 2; id <= 4_000; id += 2) {
-            assertTrue(fine.isCached(id, id * 31), "region " + id);
-        }
-        assertFalse(fine.isCached(2, 2 * 31 + 1));
-        assertFalse(fine.isCached(1, 31), "the table has grown since");
+    void aResultSurvivesAHeartbeatThatReplacesTheRegion() {
+        assertEquals(1, fits(5));
+        region = region.toBuilder().term(region.term() + 1).build();
+        assertEquals(0, fits(5));
+    }
+
+    /** The generations of each term's cache begin with the same number. */
+    @Test
+    void aResultOfAnEarlierTermIsNotUsed() {
+        RuleFitCache cache = scenario.check().fitCache();
+        cache.add(region, 31);
+        assertTrue(cache.isCached(region, 31));
+        assertFalse(cache.isCached(region, 33));
+
+        scenario.cluster.regions().startLeadership();
+        assertFalse(cache.isCached(region, 31));
+    }
+
+    /** A forecast explains the leader's own regions under other settings. */
+    @Test
+    void anExplanationStoresNoResult() {
+        scenario.check().fitCache().refresh();
+        scenario.check().explain(region, DiagnosisListener.SILENT);
+        assertEquals(1, fits(5));
     }
 }

@@ -69,6 +69,9 @@ class RegionIndexPropertyTest {
         if (chance.nextInt(4) == 0) {
             region.pending(peers.get(2));
         }
+        if (chance.nextInt(4) == 0) {
+            region.down(peers.get(1), 60);
+        }
         return region.build();
     }
 
@@ -100,6 +103,17 @@ class RegionIndexPropertyTest {
                 assertSame(touches ? region : null, reads.previous(next));
             }
         }
+    }
+
+    private void compareCounts() {
+        List<Region> all = slow.all();
+        assertEquals(
+                all.stream().filter(r -> !r.downPeers().isEmpty()).count(), index.withDownPeers());
+        assertEquals(
+                all.stream().filter(r -> !r.pendingPeers().isEmpty()).count(),
+                index.withPendingPeers());
+        assertEquals(0, index.withFewerPeers(3));
+        assertEquals(all.size(), index.withFewerPeers(4));
     }
 
     private void compareStores(SplittableRandom chance, int keys) {
@@ -156,6 +170,7 @@ class RegionIndexPropertyTest {
             if (step % 300 == 0) {
                 compare(index, slow, chance, keys);
                 compareStores(chance, keys);
+                compareCounts();
                 snapshots.add(index.snapshot());
                 contents.add(slow.all());
             }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
@@ -208,13 +209,30 @@ class RegionIndexTest {
     }
 
     @Test
-    void theLargestAreMeasuredOnceBecauseTheirLoadMayChange() {
-        for (int i = 0; i < 9; i++) {
-            index.put(region(i + 1, "" + i, "" + (i + 1), 1, 1));
+    void theLargestShowTheValuesThatTheyWereRankedByAlthoughTheLoadChanges() {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < 90; i++) {
+            index.put(region(i + 1, "" + (100 + i), "" + (101 + i), 1, 1));
         }
-        List<Long> measured = new ArrayList<>();
-        index.largest(region -> measured.add(region.id()) ? region.id() : 0, 4);
-        assertEquals(9, measured.size());
+        Runnable heartbeats =
+                () ->
+                        index.each(
+                                region ->
+                                        region.overwriteFlow(
+                                                RegionFlow.ofSize(random.nextInt(1_000), 0)));
+
+        List<Region> largest =
+                index.largest(
+                        region -> {
+                            heartbeats.run();
+                            return region.sizeMib();
+                        },
+                        20);
+        heartbeats.run();
+
+        List<Long> sizes = largest.stream().map(Region::sizeMib).toList();
+        assertEquals(20, largest.stream().map(Region::id).distinct().count());
+        assertEquals(sizes.stream().sorted(Comparator.reverseOrder()).toList(), sizes);
     }
 
     @Test

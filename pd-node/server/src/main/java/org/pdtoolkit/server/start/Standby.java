@@ -7,7 +7,9 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,11 +17,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.cluster.region.IndexThreads;
 import org.pdtoolkit.cluster.region.RegionHeartbeatDecoder;
 import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionIndex;
+import org.pdtoolkit.schedule.region.RegionSource;
 import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.storage.support.Directories;
 import org.pdtoolkit.storage.support.DurableFiles;
@@ -94,7 +98,8 @@ public final class Standby {
 
     /** Returns no regions if the file is unreadable, because pdctl then uploads them. */
     private static RegionIndex read(InputStream file) {
-        RegionIndex regions = new RegionIndex();
+        RegionIndex empty = new RegionIndex();
+        List<Region> regions = new ArrayList<>();
         RegionHeartbeatDecoder decoder = new RegionHeartbeatDecoder();
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(file))) {
             if (!Arrays.equals(in.readNBytes(SIGNATURE.length), SIGNATURE)) {
@@ -107,16 +112,16 @@ public final class Standby {
                 }
                 decoder.read(heartbeat);
                 Region region = decoder.region(null);
-                if (decoder.carried()
-                        && RegionValidator.problem(region) == null
-                        && regions.newerThan(region) == null) {
-                    regions.put(regions.complete(region));
+                if (decoder.carried() && RegionValidator.problem(region) == null) {
+                    empty.share(region, regions.isEmpty() ? null : regions.get(regions.size() - 1));
+                    regions.add(region);
                 }
             }
-            return regions;
+            return RegionSource.SYNCED.addAll(
+                    empty.snapshot(), regions, RegionSource.Listener.NONE, IndexThreads.INSTANCE);
         } catch (IOException e) {
             LOG.warn("ignoring the regions in {}: {}", REGIONS, e.toString());
-            return new RegionIndex();
+            return empty;
         }
     }
 }

@@ -37,6 +37,7 @@ import org.pdtoolkit.pdapi.grpc.region.HeartbeatStreams;
 import org.pdtoolkit.pdapi.grpc.store.BootstrapCalls;
 import org.pdtoolkit.pdapi.grpc.store.StoreCalls;
 import org.pdtoolkit.placement.TimeSource;
+import org.pdtoolkit.placement.cluster.IndexBuilders;
 import org.pdtoolkit.placement.cluster.RunningCluster;
 import org.pdtoolkit.placement.driver.PlacementDriver;
 import org.pdtoolkit.schedule.Scheduling;
@@ -192,6 +193,11 @@ final class ServerProcess implements TimeSource, ClusterExecutors {
                     }
                 };
         after(nanos, () -> executeOnRegionsThread(once));
+    }
+
+    @Override
+    public IndexBuilders indexBuilders() {
+        return build -> after(world.logUniform(World.MILLI, 100 * World.MILLI), build);
     }
 
     @Override

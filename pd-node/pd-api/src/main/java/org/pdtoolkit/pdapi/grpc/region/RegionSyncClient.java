@@ -5,6 +5,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.cluster.region.RegionSyncBuffer;
@@ -148,7 +149,7 @@ public final class RegionSyncClient implements AutoCloseable {
          * of regions sent so far; otherwise it is an index into the leader's history of region
          * changes.
          */
-        private boolean everything;
+        private volatile boolean everything;
 
         private volatile boolean inSync;
         private volatile boolean ended;
@@ -204,9 +205,12 @@ public final class RegionSyncClient implements AutoCloseable {
             List<Region> valid =
                     regions.stream().filter(one -> RegionValidator.problem(one) == null).toList();
             valid.forEach(identity.idPool()::observe);
-            Runnable then =
-                    everything ? () -> {} : () -> onApplied(message.getStartIndex(), regions);
-            cluster.applySyncedRegions(valid, then).thenRun(() -> server.request(1));
+            CompletionStage<Void> room =
+                    everything
+                            ? cluster.collectSyncedRegions(valid)
+                            : cluster.applySyncedRegions(
+                                    valid, () -> onApplied(message.getStartIndex(), regions));
+            room.thenRun(() -> server.request(1));
         }
 
         /**
@@ -250,6 +254,11 @@ public final class RegionSyncClient implements AutoCloseable {
         private void stopped() {
             inSync = false;
             ended = true;
+            if (everything) {
+                // Keep what has arrived of an interrupted full sync.
+                everything = false;
+                cluster.applySyncedRegions(List.of(), () -> {});
+            }
         }
     }
 }
