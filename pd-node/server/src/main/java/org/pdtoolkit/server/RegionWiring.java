@@ -32,6 +32,7 @@ import org.pdtoolkit.pdapi.http.region.HotEndpoints;
 import org.pdtoolkit.pdapi.http.region.HotHistoryEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionCheckEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionEndpoints;
+import org.pdtoolkit.pdapi.http.region.RegionQueryEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionSchedulingEndpoints;
 import org.pdtoolkit.pdapi.http.region.RegionStatsEndpoints;
 import org.pdtoolkit.pdapi.http.store.OutageEndpoints;
@@ -183,6 +184,7 @@ final class RegionWiring implements Wiring {
                         scheduling,
                         new KeyspaceDirectory(scheduling::records),
                         readPool),
+                new RegionQueryEndpoints(this::knowsAllRegions, statistics, readPool),
                 new RegionCheckEndpoints(bootstrap, statistics, readPool),
                 new OutageEndpoints(bootstrap, scheduling, readPool),
                 new RegionStatsEndpoints(bootstrap, scheduling, statistics, readPool),

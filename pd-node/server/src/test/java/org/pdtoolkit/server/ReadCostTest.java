@@ -51,6 +51,7 @@ class ReadCostTest {
     private static final List<String> UNLIMITED =
             List.of(
                     "regions/key?limit=-1",
+                    "regions/query?peers=9&check=no-quorum,empty-region",
                     "regions/store/1?distinct&also=2",
                     "regions/keyspace/id/0?limit=-1",
                     "stores/ok-to-stop?store_id=1",

@@ -230,6 +230,11 @@ public enum RequestErrors implements ErrorRow {
             refused(400),
             "invalid key \"%s\": expected an even number of hex digits",
             Hints.HEX),
+    REGION_QUERY(
+            "PD-1981",
+            refused(400),
+            "invalid %s \"%s\": expected %s",
+            "/pd/api/v1/openapi.json lists the parameters"),
     REGION_PART(
             "PD-1934",
             refused(400),

@@ -26,6 +26,8 @@ import org.pdtoolkit.schedule.hot.StoreLoad;
 import org.pdtoolkit.schedule.hot.Traffic;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.query.RegionFilter;
+import org.pdtoolkit.schedule.query.RegionQuery;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
@@ -112,6 +114,13 @@ public final class RegionStatistics {
      */
     public CompletableFuture<RegionStateCounts> survey() {
         return cluster.query(state -> RegionStateCounts.of(state.cluster()));
+    }
+
+    /** Returns a query on a snapshot. Run it on another thread, because it scans the regions. */
+    public CompletableFuture<RegionQuery> query(RegionFilter filter, boolean reportsAreDue) {
+        return filter.checks().isEmpty()
+                ? CompletableFuture.completedFuture(RegionQuery.of(cluster.regions(), filter))
+                : cluster.query(state -> RegionQuery.of(state.cluster(), filter, reportsAreDue));
     }
 
     /** Checks the regions of a span, in tasks between which heartbeats are handled. */

@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.cluster;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -10,12 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.pdtoolkit.schedule.option.RegionSizes;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.region.KeySpan;
-import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.schedule.rule.Isolation;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -23,8 +26,8 @@ import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Finds and counts regions in abnormal states. Heartbeats do not maintain these statistics: each
- * query scans a snapshot of all regions, without blocking the cluster.
+ * Finds and counts regions in abnormal states. A query scans a snapshot of all regions, without
+ * blocking the cluster, unless the index's counts show that there is none to find.
  *
  * <p>Create an instance on the "regions" thread, which takes constant time. The instance is then
  * thread-safe.
@@ -75,6 +78,9 @@ public final class RegionStateCounts {
 
     private final Set<Long> removing = new HashSet<>();
 
+    /** The states that no region is in. */
+    private final Set<Condition> absent = EnumSet.noneOf(Condition.class);
+
     /**
      * Copies of the stores by id, used to compute isolation levels. TiFlash stores are excluded.
      */
@@ -100,6 +106,19 @@ public final class RegionStateCounts {
                 stores.put(store.id(), new Store(store.info()));
             }
         }
+        findAbsent(cluster.regions());
+    }
+
+    private void findAbsent(RegionIndex index) {
+        if (wantedEverywhere >= 0 && index.withFewerPeers(wantedEverywhere) == 0) {
+            absent.add(Condition.MISS_PEER);
+        }
+        if (index.withDownPeers() == 0) {
+            absent.add(Condition.DOWN_PEER);
+        }
+        if (index.withPendingPeers() == 0) {
+            absent.add(Condition.PENDING_PEER);
+        }
     }
 
     public static RegionStateCounts of(Cluster cluster) {
@@ -112,13 +131,22 @@ public final class RegionStateCounts {
      */
     public List<Region> regions(Condition condition) {
         List<Region> found = new ArrayList<>();
+        if (absent.contains(condition)) {
+            return found;
+        }
+        Predicate<Region> matcher = matcher(condition);
         regions.each(
                 region -> {
-                    if (regions.reported(region) && is(condition, region)) {
+                    if (matcher.test(region)) {
                         found.add(region);
                     }
                 });
         return found;
+    }
+
+    /** Returns the test by which {@link #regions} selects. */
+    public Predicate<Region> matcher(Condition condition) {
+        return region -> regions.reported(region) && is(condition, region);
     }
 
     /**
@@ -136,7 +164,8 @@ public final class RegionStateCounts {
 
     /** Computes all counts in one pass over the regions. */
     public Counts counts() {
-        int[] all = new int[Condition.values().length];
+        Condition[] conditions = Condition.values();
+        int[] all = new int[conditions.length];
         int[] leaving = new int[all.length];
         int[] isolation = new int[labels.size() + 1];
         regions.each(
@@ -145,7 +174,7 @@ public final class RegionStateCounts {
                         return;
                     }
                     int more = is(Condition.OFFLINE_PEER, region) ? 1 : 0;
-                    for (Condition condition : Condition.values()) {
+                    for (Condition condition : conditions) {
                         if (is(condition, region)) {
                             all[condition.ordinal()]++;
                             leaving[condition.ordinal()] += more;
@@ -173,12 +202,11 @@ public final class RegionStateCounts {
      * or the number of labels if none does.
      */
     private int isolation(Region region) {
-        List<Peer> peers = region.peers();
-        int last = labels.isEmpty() ? labels.size() : 0;
-        for (int i = 0; i < peers.size(); i++) {
-            Store one = stores.get(peers.get(i).storeId());
-            for (int j = i + 1; j < peers.size() && one != null; j++) {
-                Store other = stores.get(peers.get(j).storeId());
+        int last = 0;
+        for (int i = 0; i < region.peerCount() && !labels.isEmpty(); i++) {
+            Store one = stores.get(region.storeId(i));
+            for (int j = i + 1; j < region.peerCount() && one != null; j++) {
+                Store other = stores.get(region.storeId(j));
                 if (other != null) {
                     int difference = Isolation.firstDifference(one, other, labels);
                     last = difference < 0 ? labels.size() : Math.max(last, difference);
@@ -192,15 +220,12 @@ public final class RegionStateCounts {
         long mib = region.sizeMib();
         long keys = region.keys();
         return switch (condition) {
-            case MISS_PEER -> region.peers().size() < wantedPeers(region);
-            case EXTRA_PEER -> region.peers().size() > wantedPeers(region);
+            case MISS_PEER -> region.peerCount() < wantedPeers(region);
+            case EXTRA_PEER -> region.peerCount() > wantedPeers(region);
             case DOWN_PEER -> !region.downPeers().isEmpty();
             case PENDING_PEER -> !region.pendingPeers().isEmpty();
-            case OFFLINE_PEER ->
-                    !removing.isEmpty()
-                            && region.peers().stream()
-                                    .anyMatch(p -> removing.contains(p.storeId()));
-            case LEARNER_PEER -> region.peers().stream().anyMatch(Peer::isLearner);
+            case OFFLINE_PEER -> !removing.isEmpty() && hasPeerOnRemovingStore(region);
+            case LEARNER_PEER -> hasLearner(region);
             case EMPTY_REGION -> mib <= EMPTY_MIB;
             case OVERSIZED_REGION -> mib >= sizes.maxMib() || keys >= sizes.maxKeys();
             case UNDERSIZED_REGION ->
@@ -208,6 +233,24 @@ public final class RegionStateCounts {
                             && keys <= RegionSizes.maxMergeKeys(settings);
             case WITNESS_LEADER -> region.leader() != null && region.leader().witness();
         };
+    }
+
+    private boolean hasPeerOnRemovingStore(Region region) {
+        for (int peer = 0; peer < region.peerCount(); peer++) {
+            if (removing.contains(region.storeId(peer))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasLearner(Region region) {
+        for (int peer = 0; peer < region.peerCount(); peer++) {
+            if (region.role(peer) == PeerRole.LEARNER) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private long wantedPeers(Region region) {

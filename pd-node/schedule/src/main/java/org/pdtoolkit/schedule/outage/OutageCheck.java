@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.outage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.replication.DrState;
@@ -46,6 +48,10 @@ public final class OutageCheck extends RegionSink {
     private final Set<Long> unconfirmed = new HashSet<>();
     private final Set<Long> unregistered = new HashSet<>();
     private final Optional<SiteReaction> reaction;
+
+    /** The stores that do not stop, and on which every healthy voter counts, by id. */
+    private final Map<Long, StoreHealth> reliable = new HashMap<>();
+
     private long affected;
     private boolean needsAsync;
     private BiConsumer<Cause, Region> listener = (cause, region) -> {};
@@ -63,6 +69,11 @@ public final class OutageCheck extends RegionSink {
         for (long store : stopping) {
             if (!facts.hasStore(store)) {
                 tally(Cause.NO_SUCH_STORE).stores.add(store);
+            }
+        }
+        for (StoreHealth store : facts.stores()) {
+            if (facts.alwaysVotes(store) && !this.stopping.contains(store.id())) {
+                reliable.put(store.id(), store);
             }
         }
         reaction = SiteReaction.of(facts, this.stopping);
@@ -166,6 +177,9 @@ public final class OutageCheck extends RegionSink {
 
     @Override
     void onRegion(Region region, boolean reported) {
+        if (reported && addIfUnaffected(region)) {
+            return;
+        }
         List<Configuration> all = facts.configurations(region);
         Configuration current = all.get(0);
         boolean hasPeer = false;
@@ -200,6 +214,30 @@ public final class OutageCheck extends RegionSink {
                 checkTiflash(region, all);
             }
         }
+    }
+
+    /**
+     * Accepts a region whose peers are all healthy voters on reliable stores, as nearly all are.
+     * This makes the scan several times faster.
+     */
+    private boolean addIfUnaffected(Region region) {
+        if (region.peerCount() == 0
+                || !region.healthy()
+                || facts.hasOperator(region)
+                || facts.replication().enabled()) {
+            return false;
+        }
+        for (int i = 0; i < region.peerCount(); i++) {
+            StoreHealth store = reliable.get(region.storeId(i));
+            if (store == null
+                    || region.role(i) != PeerRole.VOTER
+                    || region.isWitness(i)
+                    || (store.silentMillis() > heardWithinMillis
+                            && !unconfirmed.contains(store.id()))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void checkVoters(Region region, List<Configuration> all) {

@@ -23,7 +23,10 @@ public abstract class RegionSink {
      * @param reported whether the current PD leader has received a heartbeat of the region
      */
     public final void add(Region region, boolean reported) {
-        if (reached != null && region.startKey().compareTo(reached) > 0) {
+        // Adjacent regions of a snapshot share their key.
+        if (reached != null
+                && region.startKey() != reached
+                && region.startKey().compareTo(reached) > 0) {
             onHole(new KeySpan(reached, region.startKey()));
         }
         reached = region.endKey().isEmpty() ? null : region.endKey();

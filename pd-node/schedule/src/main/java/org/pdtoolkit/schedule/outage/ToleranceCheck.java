@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.schedule.region.KeySpan;
-import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 
@@ -104,16 +103,14 @@ public final class ToleranceCheck extends RegionSink {
      * Only their number matters then, which makes the scan several times faster.
      */
     private boolean addIfSpread(Region region) {
-        List<Peer> peers = region.peers();
-        int voters = peers.size();
+        int voters = region.peerCount();
         if (voters < SPREAD_VOTERS_MIN || !region.healthy() || facts.hasOperator(region)) {
             return false;
         }
         Domain[][] byPeer = new Domain[voters][];
         for (int i = 0; i < voters; i++) {
-            Peer peer = peers.get(i);
-            byPeer[i] = domainsOfVoter.get(peer.storeId());
-            if (byPeer[i] == null || peer.role() != PeerRole.VOTER || peer.witness()) {
+            byPeer[i] = domainsOfVoter.get(region.storeId(i));
+            if (byPeer[i] == null || region.role(i) != PeerRole.VOTER || region.isWitness(i)) {
                 return false;
             }
             for (int other = 0; other < i; other++) {

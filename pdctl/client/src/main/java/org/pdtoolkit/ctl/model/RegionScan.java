@@ -21,6 +21,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.schedule.query.StateChecks;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
@@ -31,7 +32,7 @@ import org.pdtoolkit.schedule.region.RegionFlow;
 /** Reads regions from PD's JSON as the scheduler's {@link Region}s, in bounded memory. */
 public final class RegionScan {
     /** The largest page that PD returns. */
-    private static final int PAGE_REGIONS = 10_240;
+    public static final int PAGE_REGIONS = 10_240;
 
     private static final JsonFactory JSON = new JsonFactory();
     private static final PeerRole[] ROLES = PeerRole.values();
@@ -103,12 +104,9 @@ public final class RegionScan {
         return found.isEmpty() || found.get(0).id() == 0 ? null : found.get(0);
     }
 
-    /**
-     * Returns whether the PD leader has received a heartbeat of a scanned region. A region loaded
-     * from disk has no leader, and one synced from the previous PD leader has no size.
-     */
+    /** Returns whether the PD leader has received a heartbeat of a scanned region. */
     public static boolean isReported(Region region) {
-        return region.leader() != null && region.flow().sizeMib() > 0;
+        return StateChecks.looksReported(region);
     }
 
     /** Parses a response that is a region list or a single region. */

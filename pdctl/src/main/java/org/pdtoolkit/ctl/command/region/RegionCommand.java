@@ -26,6 +26,7 @@ import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.schedule.query.RegionFilter;
 import org.pdtoolkit.schedule.region.Region;
 
 /** {@code region}: looks up and lists regions. */
@@ -38,7 +39,7 @@ public final class RegionCommand {
     private static final int LIST_BYTES_MAX = 16 << 20;
     private static final List<String> HISTOGRAMS = List.of("hist-size", "hist-keys");
     private static final List<String> CHECKS =
-            Stream.concat(RegionFilters.CHECKS.stream(), HISTOGRAMS.stream()).toList();
+            Stream.concat(RegionFilter.CHECKS.stream(), HISTOGRAMS.stream()).toList();
     private static final List<String> PARTS = List.of("all", "leader", "learner", "pending");
     private static final List<String> FLOWS = List.of("byte", "query");
 
@@ -373,8 +374,8 @@ public final class RegionCommand {
                     "for example: pdctl region check miss-peer");
         }
         String path = REGIONS + "/check/" + problem;
-        if (!RegionFilters.SERVER_CHECKS.contains(problem) && !HISTOGRAMS.contains(problem)) {
-            RegionListing.run(call, RegionFilters.ofChecks(Set.of(problem)));
+        if (!RegionFilter.LISTED_CHECKS.contains(problem) && !HISTOGRAMS.contains(problem)) {
+            RegionListing.run(call, RegionFilter.ofChecks(Set.of(problem)));
         } else if (call.flag(TableOption.FLAG)) {
             if (HISTOGRAMS.contains(problem)) {
                 throw CtlException.usage(

@@ -3,56 +3,18 @@ package org.pdtoolkit.ctl.command.region;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.IntPredicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.schedule.region.Peer;
-import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.query.CountFilter;
+import org.pdtoolkit.schedule.query.RegionFilter;
 import org.pdtoolkit.units.ByteSize;
 
-/**
- * The filters of {@code region}. A region must pass all of them, and one value of each list.
- *
- * @param peers the accepted numbers of peers
- */
-record RegionFilters(
-        Set<Long> stores,
-        Set<Long> notStores,
-        Set<Long> leaders,
-        IntPredicate peers,
-        long minBytes,
-        long maxBytes,
-        Set<String> checks) {
-    static final String NO_QUORUM = "no-quorum";
-    static final String NO_LEADER = "no-leader";
-    static final String NOT_REPORTED = "not-reported";
-    static final String ISOLATION = "isolation";
-
-    /** The checks for which PD has a list. */
-    static final List<String> SERVER_CHECKS =
-            List.of(
-                    "miss-peer",
-                    "extra-peer",
-                    "down-peer",
-                    "learner-peer",
-                    "pending-peer",
-                    "offline-peer",
-                    "empty-region",
-                    "oversized-region",
-                    "undersized-region");
-
-    static final List<String> CHECKS =
-            Stream.concat(
-                            SERVER_CHECKS.stream(),
-                            Stream.of(NO_QUORUM, NO_LEADER, NOT_REPORTED, ISOLATION))
-                    .toList();
-
+/** The flags of {@code region} that make a {@link RegionFilter}. */
+final class RegionFilters {
     private static final String STORE = "--store";
     private static final String NOT_STORE = "--not-store";
     private static final String LEADER = "--leader";
@@ -63,6 +25,8 @@ record RegionFilters(
 
     static final List<String> FLAGS =
             List.of(STORE, NOT_STORE, LEADER, PEERS, MIN_SIZE, MAX_SIZE, CHECK);
+
+    private RegionFilters() {}
 
     static CommandNode addTo(CommandNode node) {
         List<String> sizes = List.of("30MiB", "1GiB");
@@ -77,20 +41,27 @@ record RegionFilters(
                         List.of("3", "5"))
                 .option(MIN_SIZE, "SIZE", "at least this large, such as 1GiB", sizes)
                 .option(MAX_SIZE, "SIZE", "at most this large", sizes)
-                .option(CHECK, "LIST", "failing any of these checks; see 'region check'", CHECKS);
+                .option(
+                        CHECK,
+                        "LIST",
+                        "failing any of these checks; see 'region check'",
+                        RegionFilter.CHECKS);
     }
 
     /** Parses the flags. Sends no request. */
-    static RegionFilters of(Invocation call) {
+    static RegionFilter of(Invocation call) {
         Set<String> checks = values(call, CHECK);
         for (String check : checks) {
-            if (!CHECKS.contains(check)) {
+            if (!RegionFilter.CHECKS.contains(check)) {
                 throw CtlException.usage(
-                        "invalid --check '" + check + "': expected " + String.join(", ", CHECKS),
+                        "invalid --check '"
+                                + check
+                                + "': expected "
+                                + String.join(", ", RegionFilter.CHECKS),
                         "for example: pdctl region --check down-peer,pending-peer");
             }
         }
-        return new RegionFilters(
+        return new RegionFilter(
                 ids(call, STORE),
                 ids(call, NOT_STORE),
                 ids(call, LEADER),
@@ -98,11 +69,6 @@ record RegionFilters(
                 bytes(call, MIN_SIZE, 0),
                 bytes(call, MAX_SIZE, Long.MAX_VALUE),
                 checks);
-    }
-
-    static RegionFilters ofChecks(Set<String> checks) {
-        return new RegionFilters(
-                Set.of(), Set.of(), Set.of(), count -> true, 0, Long.MAX_VALUE, checks);
     }
 
     private static Set<String> values(Invocation call, String flag) {
@@ -126,27 +92,19 @@ record RegionFilters(
         return ids;
     }
 
-    private static IntPredicate peers(String text) {
+    private static CountFilter peers(String text) {
         if (text == null) {
-            return count -> true;
+            return CountFilter.ANY;
         }
-        Matcher parts = Pattern.compile("(|==?|!=|<=?|>=?) *(\\d{1,4})").matcher(text.strip());
-        if (!parts.matches()) {
-            throw CtlException.usage(
-                    "invalid --peers '"
-                            + text
-                            + "': expected a number, after !=, <, <=, > or >= or alone",
-                    "for example, in quotes: pdctl region --peers '!=3'");
-        }
-        int number = Integer.parseInt(parts.group(2));
-        return switch (parts.group(1)) {
-            case "!=" -> count -> count != number;
-            case "<" -> count -> count < number;
-            case "<=" -> count -> count <= number;
-            case ">" -> count -> count > number;
-            case ">=" -> count -> count >= number;
-            default -> count -> count == number;
-        };
+        return CountFilter.parse(text)
+                .orElseThrow(
+                        () ->
+                                CtlException.usage(
+                                        "invalid --peers '"
+                                                + text
+                                                + "': expected "
+                                                + CountFilter.EXPECTED,
+                                        "for example, in quotes: pdctl region --peers '!=3'"));
     }
 
     private static long bytes(Invocation call, String flag, long absent) {
@@ -162,40 +120,5 @@ record RegionFilters(
         throw CtlException.usage(
                 "invalid " + flag + " '" + text + "': expected a size with its unit",
                 "for example: pdctl region " + flag + " 30MiB");
-    }
-
-    /** Returns whether a filter depends on the regions' heartbeats to this PD leader. */
-    boolean needsHeartbeats() {
-        return hasSize()
-                || !leaders.isEmpty()
-                || checks.stream()
-                        .anyMatch(
-                                check ->
-                                        !Set.of(NO_QUORUM, NOT_REPORTED, ISOLATION)
-                                                .contains(check));
-    }
-
-    private boolean hasSize() {
-        return minBytes > 0 || maxBytes < Long.MAX_VALUE;
-    }
-
-    /** Applies all filters but the checks. A region that has not reported has no size. */
-    boolean accepts(Region region) {
-        long bytes = region.flow().sizeMib() << 20;
-        return (stores.isEmpty() || hasPeer(region, stores))
-                && !hasPeer(region, notStores)
-                && (leaders.isEmpty()
-                        || (region.leader() != null && leaders.contains(region.leader().storeId())))
-                && peers.test(region.peers().size())
-                && (!hasSize() || (bytes > 0 && bytes >= minBytes && bytes <= maxBytes));
-    }
-
-    private static boolean hasPeer(Region region, Set<Long> stores) {
-        for (Peer peer : region.peers()) {
-            if (stores.contains(peer.storeId())) {
-                return true;
-            }
-        }
-        return false;
     }
 }

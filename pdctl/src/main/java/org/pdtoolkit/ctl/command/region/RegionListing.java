@@ -15,19 +15,22 @@ import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.RegionLists;
+import org.pdtoolkit.ctl.model.RegionQueries;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.RegionStates;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.ctl.tidb.TableRanges;
-import org.pdtoolkit.schedule.outage.IsolationCheck;
+import org.pdtoolkit.schedule.query.RegionFilter;
+import org.pdtoolkit.schedule.query.RegionMeasure;
+import org.pdtoolkit.schedule.query.StateChecks;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
- * {@code region} without an id: selects, sorts and prints regions. The filters run in pdctl, so
- * they also work on pd-server and on a bundle. The server's lists narrow the download where they
- * can.
+ * {@code region} without an id: selects, sorts and prints regions. pd-node applies the filters
+ * itself. For pd-server, earlier releases and bundles they run in pdctl, and the server's lists
+ * narrow the download where they can.
  */
 final class RegionListing {
     private static final String SORT = "--sort";
@@ -36,11 +39,8 @@ final class RegionListing {
     private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(60);
     private static final int PROGRESS_REGIONS = 200_000;
 
-    /** The longest top list that PD returns. */
-    private static final int TOP_MAX = 10_240;
-
     private final Invocation call;
-    private final RegionFilters filters;
+    private final RegionFilter filters;
     private final RegionOrder order;
     private final long limit;
     private final RegionLists lists;
@@ -50,7 +50,10 @@ final class RegionListing {
     private final Set<Long> failed = new HashSet<>();
 
     private RegionStates states;
-    private IsolationCheck isolation;
+
+    /** Null if no filter needs the stores. */
+    private StateChecks stateChecks;
+
     private boolean reportsAreDue;
     private long examined;
     private long unreported;
@@ -58,7 +61,7 @@ final class RegionListing {
     /** Whether all regions were examined, or only enough for the limit. */
     private boolean complete = true;
 
-    private RegionListing(Invocation call, RegionFilters filters) {
+    private RegionListing(Invocation call, RegionFilter filters) {
         this.call = call;
         this.filters = filters;
         order = order(call.option(SORT));
@@ -73,7 +76,7 @@ final class RegionListing {
                         SORT,
                         "BY",
                         "size, keys, write, read, cpu, version or confver",
-                        RegionOrder.words())
+                        RegionMeasure.words())
                 .option(
                         LIMIT,
                         "N",
@@ -91,7 +94,7 @@ final class RegionListing {
         return RegionFilters.FLAGS.stream().anyMatch(call::flag);
     }
 
-    static void run(Invocation call, RegionFilters filters) {
+    static void run(Invocation call, RegionFilter filters) {
         RegionListing listing = new RegionListing(call, filters);
         try (RegionSorter sorter =
                 new RegionSorter(listing.order, listing.limit, RegionSorter.MEMORY_BYTES)) {
@@ -106,12 +109,12 @@ final class RegionListing {
     }
 
     private static RegionOrder order(String text) {
-        if (text != null && !RegionOrder.words().contains(text)) {
+        if (text != null && !RegionMeasure.words().contains(text)) {
             throw CtlException.usage(
                     "invalid --sort '"
                             + text
                             + "': expected "
-                            + String.join(", ", RegionOrder.words()),
+                            + String.join(", ", RegionMeasure.words()),
                     "for example: pdctl region --sort write --limit 3");
         }
         return text == null ? null : RegionOrder.valueOf(text.toUpperCase(Locale.ROOT));
@@ -133,7 +136,9 @@ final class RegionListing {
         boolean asked = hasFlags(call) || !filters.checks().isEmpty();
         long total = asked || call.session().console().tty().err() ? lists.count() : -1;
         prepare();
-        select(sorter, total);
+        if (!query(sorter)) {
+            select(sorter, total);
+        }
         RegionView view =
                 asked && (call.isForPeople() || call.settings().format() == Format.TABLE)
                         ? RegionView.withStates(call, order, call.flag(WIDE))
@@ -167,7 +172,7 @@ final class RegionListing {
                 Stream.of(filters.stores(), filters.notStores(), filters.leaders())
                         .flatMap(Set::stream)
                         .toList();
-        if (named.isEmpty() && RegionFilters.SERVER_CHECKS.containsAll(filters.checks())) {
+        if (named.isEmpty() && RegionFilter.LISTED_CHECKS.containsAll(filters.checks())) {
             return;
         }
         states = RegionStates.read(call.client());
@@ -177,16 +182,17 @@ final class RegionListing {
             }
         }
         reportsAreDue =
-                filters.checks().contains(RegionFilters.NO_LEADER)
+                filters.checks().contains(StateChecks.NO_LEADER)
                         && states.reportsAreDue(call.client());
-        if (filters.checks().contains(RegionFilters.ISOLATION)) {
-            isolation =
-                    new IsolationCheck(states.facts(), RegionStates.locationLabels(call.client()));
-            if (!isolation.hasLocations()) {
-                call.note(
-                        "isolation was not checked: the stores' labels and addresses"
-                                + " give one location");
-            }
+        List<String> labels =
+                filters.checks().contains(StateChecks.ISOLATION)
+                        ? RegionStates.locationLabels(call.client())
+                        : List.of();
+        stateChecks = new StateChecks(filters.checks(), states.facts(), labels, reportsAreDue);
+        if (stateChecks.lacksLocations()) {
+            call.note(
+                    "isolation was not checked: the stores' labels and addresses"
+                            + " give one location");
         }
     }
 
@@ -211,10 +217,36 @@ final class RegionListing {
         return RegionCommand.REGIONS + "/store/" + Long.toUnsignedString(store);
     }
 
+    /** Lets the server select the regions. Returns false if it cannot, or if that gains nothing. */
+    private boolean query(RegionSorter sorter) {
+        boolean ranks = order != null && limit < RegionScan.PAGE_REGIONS;
+        // Only the leader can run the checks.
+        if ((filters.isEmpty() && !ranks)
+                || (call.flag("--no-forward") && !filters.checks().isEmpty())) {
+            return false;
+        }
+        ServerSelection server =
+                new ServerSelection(
+                        new RegionQueries(lists, filters, reportsAreDue), spans(), sorter);
+        boolean served =
+                ranks
+                        ? server.rank(order.measure, (int) limit)
+                        : server.list(
+                                order == null ? limit : Long.MAX_VALUE,
+                                count -> noteProgress(count, -1));
+        complete = server.isComplete();
+        unreported = server.unreported();
+        return served;
+    }
+
+    private List<KeySpan> spans() {
+        return table == null ? List.of(KeySpan.ALL) : table.spans();
+    }
+
     private void select(RegionSorter sorter, long total) {
         List<String> checkPaths =
                 filters.checks().stream()
-                        .filter(RegionFilters.SERVER_CHECKS::contains)
+                        .filter(RegionFilter.LISTED_CHECKS::contains)
                         .map(check -> RegionCommand.REGIONS + "/check/" + check)
                         .toList();
         if (!checkPaths.isEmpty() && checkPaths.size() == filters.checks().size()) {
@@ -238,17 +270,22 @@ final class RegionListing {
                     stores.stream().map(RegionListing::storePath).toList(),
                     wanted.and(sorter::offer),
                     sorter);
-        } else if (order != null && limit < TOP_MAX && table == null && !hasFilter(call)) {
+        } else if (order != null
+                && limit < RegionScan.PAGE_REGIONS
+                && table == null
+                && !hasFilter(call)) {
             complete = false;
             fromLists(
-                    List.of(RegionCommand.REGIONS + "/" + order.route + "?limit=" + (limit + 1)),
+                    List.of(
+                            RegionCommand.REGIONS
+                                    + "/"
+                                    + order.measure.route()
+                                    + "?limit="
+                                    + (limit + 1)),
                     sorter::offer,
                     sorter);
         } else {
-            lists.pages(
-                    table == null ? List.of(KeySpan.ALL) : table.spans(),
-                    wanted,
-                    (page, size) -> onPage(page, size, sorter, total));
+            lists.pages(spans(), wanted, (page, size) -> onPage(page, size, sorter, total));
         }
     }
 
@@ -282,13 +319,17 @@ final class RegionListing {
     private boolean onPage(
             List<RegionLists.Listed> page, int size, RegionSorter sorter, long total) {
         page.stream().filter(listed -> sorter.offer(listed.region())).forEach(sorter::add);
-        boolean due = (examined + size) / PROGRESS_REGIONS > examined / PROGRESS_REGIONS;
-        examined += size;
+        noteProgress(size, total);
+        complete = order != null || sorter.offered() <= limit || examined == total;
+        return order != null || sorter.offered() <= limit;
+    }
+
+    private void noteProgress(int regions, long total) {
+        boolean due = (examined + regions) / PROGRESS_REGIONS > examined / PROGRESS_REGIONS;
+        examined += regions;
         if (due && call.session().console().tty().err()) {
             call.note("read " + RegionPrinter.summary(examined, total));
         }
-        complete = order != null || sorter.offered() <= limit || examined == total;
-        return order != null || sorter.offered() <= limit;
     }
 
     private boolean passes(Region region) {
@@ -298,21 +339,8 @@ final class RegionListing {
     }
 
     private boolean failsCheck(Region region) {
-        Set<String> checks = filters.checks();
-        if (checks.isEmpty()
+        return filters.checks().isEmpty()
                 || failed.contains(region.id())
-                || (isolation != null && isolation.fails(region))) {
-            return true;
-        }
-        boolean leaderless = checks.contains(RegionFilters.NO_LEADER);
-        if (checks.contains(RegionFilters.NOT_REPORTED) && !RegionScan.isReported(region)) {
-            return true;
-        }
-        return switch (states.of(region).state()) {
-            case NO_QUORUM -> leaderless || checks.contains(RegionFilters.NO_QUORUM);
-            case NO_LEADER -> leaderless;
-            case NOT_REPORTED -> reportsAreDue;
-            case DEGRADED, HEALTHY -> false;
-        };
+                || (stateChecks != null && stateChecks.fails(region));
     }
 }

@@ -1,50 +1,38 @@
 package org.pdtoolkit.ctl.command.region;
 
-import java.util.List;
-import java.util.Locale;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.text.Sizes;
+import org.pdtoolkit.schedule.query.RegionMeasure;
 import org.pdtoolkit.schedule.region.Region;
 
-/** The values by which regions are sorted, the largest first. */
+/** The column of each {@link RegionMeasure}. */
 enum RegionOrder {
-    SIZE("size", "SIZE", region -> region.flow().sizeMib()),
-    KEYS("keys", "KEYS", region -> region.flow().keys()),
-    WRITE("writeflow", "WRITTEN", region -> region.flow().writtenBytes()),
-    READ("readflow", "READ", region -> region.flow().readBytes()),
-    CPU("cpu", "CPU", region -> region.flow().cpuMillis()),
-    VERSION("version", "EPOCH", region -> region.epoch().version()),
-    CONFVER("confver", "EPOCH", region -> region.epoch().confVer());
+    SIZE(RegionMeasure.SIZE, "SIZE"),
+    KEYS(RegionMeasure.KEYS, "KEYS"),
+    WRITE(RegionMeasure.WRITE, "WRITTEN"),
+    READ(RegionMeasure.READ, "READ"),
+    CPU(RegionMeasure.CPU, "CPU"),
+    VERSION(RegionMeasure.VERSION, "EPOCH"),
+    CONFVER(RegionMeasure.CONFVER, "EPOCH");
 
-    /** The last segment of PD's route for the top list. */
-    final String route;
-
+    final RegionMeasure measure;
     final String heading;
 
-    @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
-    final ToLongFunction<Region> value;
-
-    RegionOrder(String route, String heading, ToLongFunction<Region> value) {
-        this.route = route;
+    RegionOrder(RegionMeasure measure, String heading) {
+        this.measure = measure;
         this.heading = heading;
-        this.value = value;
-    }
-
-    static List<String> words() {
-        return Stream.of(values()).map(order -> order.name().toLowerCase(Locale.ROOT)).toList();
     }
 
     /** Returns the order of a top list, or {@code null} if regions do not show its value. */
     static RegionOrder ofRoute(String route) {
         return Stream.of(values())
-                .filter(order -> order.route.equals(route))
+                .filter(order -> order.measure.route().equals(route))
                 .findFirst()
                 .orElse(null);
     }
 
     String text(Region region) {
-        long number = value.applyAsLong(region);
+        long number = measure.of(region);
         return switch (this) {
             case SIZE -> number + " MiB";
             case WRITE, READ -> Sizes.text((double) number);

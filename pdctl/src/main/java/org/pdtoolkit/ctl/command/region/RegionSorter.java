@@ -70,10 +70,7 @@ final class RegionSorter implements Closeable {
 
     private Entry entry(Region region, String json) {
         return new Entry(
-                order == null ? 0 : order.value.applyAsLong(region),
-                region.id(),
-                region.startKey(),
-                json);
+                order == null ? 0 : order.measure.of(region), region.id(), region.startKey(), json);
     }
 
     void add(RegionLists.Listed listed) {
@@ -121,7 +118,12 @@ final class RegionSorter implements Closeable {
         bufferBytes = 0;
     }
 
-    /** Returns the number of regions that were offered. */
+    /** Counts regions that the server has found to be beyond the limit. */
+    void skip(long count) {
+        added += count;
+    }
+
+    /** Returns the number of regions that were offered or skipped. */
     long offered() {
         return added;
     }

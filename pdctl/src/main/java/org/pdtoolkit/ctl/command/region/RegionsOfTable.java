@@ -57,7 +57,7 @@ record RegionsOfTable(Invocation call, TableRanges table) {
                     best.sort(
                             Comparator.comparing(
                                     RegionLists.Listed::region,
-                                    Comparator.comparingLong(order.value).reversed()));
+                                    Comparator.comparingLong(order.measure::of).reversed()));
                     best.subList((int) Math.min(limit, best.size()), best.size()).clear();
                 });
         RegionCommand.showList(call, json(best), order);

@@ -30,6 +30,7 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdScheduling;
+import org.pdtoolkit.schedule.query.RegionMeasure;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
@@ -43,7 +44,7 @@ import org.pdtoolkit.wire.RequestErrors;
  * response is built from one snapshot of the region cache. Full scans run in a background pool.
  */
 public final class RegionEndpoints implements HttpEndpoints {
-    private static final int LIMIT = 16;
+    static final int LIMIT = 16;
     private static final int LIMIT_MAX = 10_240;
     private static final long KEYS_BOUND_MIN = 1_000;
 
@@ -83,19 +84,15 @@ public final class RegionEndpoints implements HttpEndpoints {
                 .add("GET", "/regions/sibling/{id}", this::siblings)
                 .add("GET", "/regions/range-holes", this::holes)
                 .add("GET", "/regions/check/hist-size", histogram(1, Region::sizeMib))
-                .add("GET", "/regions/check/hist-keys", histogram(KEYS_BOUND_MIN, Region::keys));
-        Map<String, ToLongFunction<Region>> measures = new LinkedHashMap<>();
-        measures.put("writeflow", region -> region.flow().writtenBytes());
-        measures.put("writequery", region -> region.flow().writtenQueries());
-        measures.put("readflow", region -> region.flow().readBytes());
-        measures.put("readquery", RegionEndpoints::readQueries);
-        measures.put("confver", region -> region.epoch().confVer());
-        measures.put("version", region -> region.epoch().version());
-        measures.put("size", Region::sizeMib);
-        measures.put("keys", Region::keys);
-        measures.put("cpu", region -> region.flow().cpuMillis());
-        measures.forEach(
-                (name, measure) -> routes.add("GET", "/regions/" + name, largest(measure)));
+                .add("GET", "/regions/check/hist-keys", histogram(KEYS_BOUND_MIN, Region::keys))
+                .add(
+                        "GET",
+                        "/regions/writequery",
+                        largest(region -> region.flow().writtenQueries()))
+                .add("GET", "/regions/readquery", largest(RegionEndpoints::readQueries));
+        for (RegionMeasure measure : RegionMeasure.values()) {
+            routes.add("GET", "/regions/" + measure.route(), largest(measure::of));
+        }
     }
 
     private static long readQueries(Region region) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.schedule.query.RegionQuery;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionReader;
@@ -31,6 +32,14 @@ final class RegionListPublisher {
      */
     static HttpReply reply(List<Region> regions, Executor writers) {
         return reply(regions.size(), regions.iterator(), writers);
+    }
+
+    /** Returns a response that streams the result of a query. */
+    static HttpReply reply(RegionQuery.Result result, Executor writers) {
+        String counts =
+                "\"count\":%s,\"matched\":%s,\"unreported\":%s"
+                        .formatted(result.regions().size(), result.matched(), result.unreported());
+        return reply(counts, result.regions().iterator(), writers);
     }
 
     /** Returns a response with all regions of a span, in key order. */
@@ -64,7 +73,11 @@ final class RegionListPublisher {
     }
 
     private static HttpReply reply(int count, Iterator<Region> regions, Executor writers) {
-        String head = "{\"count\":" + count + ",\"regions\":[";
+        return reply("\"count\":" + count, regions, writers);
+    }
+
+    private static HttpReply reply(String counts, Iterator<Region> regions, Executor writers) {
+        String head = "{" + counts + ",\"regions\":[";
         return HttpReply.streamed(
                 200, FIELDS, new JsonListPublisher<>(head, regions, RegionJson::write, writers));
     }

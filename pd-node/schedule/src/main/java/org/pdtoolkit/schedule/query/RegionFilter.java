@@ -1,0 +1,79 @@
+package org.pdtoolkit.schedule.query;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.pdtoolkit.schedule.region.Region;
+
+/**
+ * The filters of a region list. A region must pass all of them, and one value of each set.
+ *
+ * @param peers the accepted numbers of peers
+ * @param checks some of {@link #CHECKS}
+ */
+public record RegionFilter(
+        Set<Long> stores,
+        Set<Long> notStores,
+        Set<Long> leaders,
+        CountFilter peers,
+        long minBytes,
+        long maxBytes,
+        Set<String> checks) {
+    /** The checks for which PD has a list. */
+    public static final List<String> LISTED_CHECKS =
+            List.of(
+                    "miss-peer",
+                    "extra-peer",
+                    "down-peer",
+                    "learner-peer",
+                    "pending-peer",
+                    "offline-peer",
+                    "empty-region",
+                    "oversized-region",
+                    "undersized-region");
+
+    public static final List<String> CHECKS =
+            Stream.concat(LISTED_CHECKS.stream(), StateChecks.NAMES.stream()).toList();
+
+    public static RegionFilter ofChecks(Set<String> checks) {
+        return new RegionFilter(
+                Set.of(), Set.of(), Set.of(), CountFilter.ANY, 0, Long.MAX_VALUE, checks);
+    }
+
+    /** Returns whether every region passes. */
+    public boolean isEmpty() {
+        return equals(ofChecks(Set.of()));
+    }
+
+    /** Returns whether a filter depends on the regions' heartbeats to this PD leader. */
+    public boolean needsHeartbeats() {
+        return hasSize()
+                || !leaders.isEmpty()
+                || checks.contains(StateChecks.NO_LEADER)
+                || checks.stream().anyMatch(LISTED_CHECKS::contains);
+    }
+
+    private boolean hasSize() {
+        return minBytes > 0 || maxBytes < Long.MAX_VALUE;
+    }
+
+    /** Applies all filters but the checks. A region that has not reported has no size. */
+    public boolean accepts(Region region) {
+        long bytes = region.sizeMib() << 20;
+        return (stores.isEmpty() || hasPeer(region, stores))
+                && (notStores.isEmpty() || !hasPeer(region, notStores))
+                && (leaders.isEmpty()
+                        || (region.hasLeader() && leaders.contains(region.leaderStoreId())))
+                && peers.accepts(region.peerCount())
+                && (!hasSize() || (bytes > 0 && bytes >= minBytes && bytes <= maxBytes));
+    }
+
+    private static boolean hasPeer(Region region, Set<Long> stores) {
+        for (int peer = 0; peer < region.peerCount(); peer++) {
+            if (stores.contains(region.storeId(peer))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,105 @@
+package org.pdtoolkit.ctl.model;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.schedule.query.CountFilter;
+import org.pdtoolkit.schedule.query.RegionFilter;
+import org.pdtoolkit.schedule.query.RegionMeasure;
+import org.pdtoolkit.schedule.region.KeySpan;
+
+/** Lets pd-node filter and rank its regions, so that only the result is downloaded. */
+public final class RegionQueries {
+    /**
+     * One response.
+     *
+     * @param matched the regions that passed the filter; more than those listed only in a ranking
+     * @param unreported the examined regions of which the leader has no heartbeat
+     */
+    public record Page(List<RegionLists.Listed> regions, long matched, long unreported) {}
+
+    private final RegionLists lists;
+    private final String filters;
+
+    public RegionQueries(RegionLists lists, RegionFilter filter, boolean reportsAreDue) {
+        this.lists = lists;
+        filters =
+                ids("store", filter.stores())
+                        + ids("not_store", filter.notStores())
+                        + ids("leader", filter.leaders())
+                        + list("check", filter.checks())
+                        + (filter.peers().equals(CountFilter.ANY)
+                                ? ""
+                                : "&peers="
+                                        + URLEncoder.encode(
+                                                filter.peers().text(), StandardCharsets.UTF_8))
+                        + (filter.minBytes() == 0 ? "" : "&min_bytes=" + filter.minBytes())
+                        + (filter.maxBytes() == Long.MAX_VALUE
+                                ? ""
+                                : "&max_bytes=" + filter.maxBytes())
+                        + (reportsAreDue ? "&reports_due" : "");
+    }
+
+    private static String ids(String name, Set<Long> ids) {
+        return list(name, ids.stream().map(Long::toUnsignedString).toList());
+    }
+
+    private static String list(String name, Collection<String> values) {
+        return values.isEmpty() ? "" : "&" + name + "=" + String.join(",", values);
+    }
+
+    /**
+     * Returns the first regions of a span, or empty if the server or the bundle has no such route.
+     *
+     * @param order {@code null} for key order
+     * @param limit at most {@link RegionScan#PAGE_REGIONS}
+     */
+    public Optional<Page> read(KeySpan span, RegionMeasure order, int limit) {
+        String path =
+                PdClient.API
+                        + "regions/query?limit="
+                        + limit
+                        + (order == null ? "" : "&sort=" + order.word())
+                        + "&start_key="
+                        + RegionScan.escaped(span.start())
+                        + "&end_key="
+                        + RegionScan.escaped(span.end())
+                        + filters;
+        Page[] page = new Page[1];
+        try {
+            lists.body(
+                    path,
+                    body -> {
+                        List<RegionLists.Listed> regions = new ArrayList<>();
+                        Map<String, Long> counts =
+                                RegionLists.select(body, any -> true, regions::add);
+                        page[0] =
+                                new Page(
+                                        regions,
+                                        required(counts, "matched"),
+                                        required(counts, "unreported"));
+                    });
+        } catch (CtlException e) {
+            if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE)) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+        return Optional.of(page[0]);
+    }
+
+    private static long required(Map<String, Long> counts, String name) {
+        if (!counts.containsKey(name)) {
+            throw RegionScan.invalid(new IllegalArgumentException("the list has no " + name));
+        }
+        return counts.get(name);
+    }
+}
