@@ -169,9 +169,13 @@ public final class RegionLoader {
         BootstrapRequest.Builder request = BootstrapRequest.newBuilder().setHeader(header);
         require(pd().bootstrap(request.setStore(store(0)).setRegion(first).build()).getHeader());
         for (int i = 0; i < stores; i++) {
-            PutStoreRequest.Builder put = PutStoreRequest.newBuilder().setHeader(header);
-            require(pd().putStore(put.setStore(store(i)).build()).getHeader());
+            register(i);
         }
+    }
+
+    void register(int index) {
+        PutStoreRequest.Builder put = PutStoreRequest.newBuilder().setHeader(header);
+        require(pd().putStore(put.setStore(store(index)).build()).getHeader());
     }
 
     /** Sends the heartbeats of the regions that one store leads, and waits for the last one. */

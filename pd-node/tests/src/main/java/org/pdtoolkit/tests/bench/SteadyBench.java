@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pdtoolkit.tests.bench.report.Samples;
@@ -37,7 +38,16 @@ public final class SteadyBench {
     private static final Duration PATIENCE = Duration.ofMinutes(15);
     private static final int POLL_MILLIS = 250;
     private static final int DOWN_SECONDS = 30;
-    private static final int REPAIR_SECONDS = 10;
+
+    /** The peers that a store may gain or lose in a minute, in the steps that move peers. */
+    private static final int STORE_LIMIT = 200;
+
+    /** The time for the burst that the store limits allow at first. */
+    private static final int BURST_SECONDS = 10;
+
+    private static final int NEW_STORES = 5;
+    private static final long LOST_STORE = 1;
+    private static final long DRAINED_STORE = 2;
     private static final Pattern SAMPLE =
             Pattern.compile("(?m)^(pd_region_cache_regions|jvm_gc_pause_seconds_\\S+) (\\S+)$");
 
@@ -131,6 +141,7 @@ public final class SteadyBench {
         switch (step) {
             case "heap" -> print("live_heap_mib", LiveHeap.of(leader().pid()).mib());
             case "doctor", "top" -> time(step + "_seconds", () -> pdctl(step));
+            case "ok-to-stop" -> time("ok_to_stop_seconds", () -> pdctl("store ok-to-stop 3"));
             case "region-list" -> regionList();
             case "failover" -> {
                 NodeProcess old = leader();
@@ -151,6 +162,8 @@ public final class SteadyBench {
             }
             case "rolling-restart" -> withoutTimestamps("rolling_restart", this::rollingRestart);
             case "join" -> withoutTimestamps(step, this::join);
+            case "drain" -> drain(heartbeats);
+            case "scale-out" -> scaleOut(heartbeats);
             case "lost-store" -> loseStore(heartbeats);
             default -> throw new IllegalArgumentException("unknown step '" + step + "'");
         }
@@ -304,13 +317,45 @@ public final class SteadyBench {
     }
 
     private void loseStore(SteadyHeartbeats heartbeats) throws Exception {
+        pdctl("store limit all " + STORE_LIMIT);
         pdctl("config set max-store-down-time " + DOWN_SECONDS + "s");
         long from = System.nanoTime();
-        heartbeats.lose(1);
+        heartbeats.lose(LOST_STORE);
         poll("a repair", () -> heartbeats.repairsStarted() > 0);
         print("first_repair_seconds_after_down", Timing.millisSince(from) / 1_000 - DOWN_SECONDS);
-        latency("repair_", heartbeats, REPAIR_SECONDS);
+        moves("repair_", heartbeats, () -> heartbeats.peersRemoved(id -> id == LOST_STORE));
         print("repairs_started", heartbeats.repairsStarted());
+    }
+
+    /** Drains a store for a while, and then takes it back. */
+    private void drain(SteadyHeartbeats heartbeats) throws Exception {
+        pdctl("store limit all " + STORE_LIMIT);
+        pdctl("store delete " + DRAINED_STORE + " --yes");
+        moves("drain_", heartbeats, () -> heartbeats.peersRemoved(id -> id == DRAINED_STORE));
+        print("drain_allowed_a_minute", (loader.stores() - 1) * STORE_LIMIT);
+        pdctl("store cancel-delete " + DRAINED_STORE);
+    }
+
+    private void scaleOut(SteadyHeartbeats heartbeats) throws Exception {
+        heartbeats.addStores(NEW_STORES);
+        pdctl("store limit all " + STORE_LIMIT);
+        moves("scale_out_", heartbeats, () -> heartbeats.peersAdded(id -> id > loader.stores()));
+        print("scale_out_allowed_a_minute", NEW_STORES * STORE_LIMIT);
+    }
+
+    /** Reports the rate of the moves that a step is about and of all others, and the latency. */
+    private void moves(String prefix, SteadyHeartbeats heartbeats, LongSupplier moved)
+            throws Exception {
+        Timing.sleep(1_000L * BURST_SECONDS);
+        long from = System.nanoTime();
+        long wanted = moved.getAsLong();
+        long all = heartbeats.peersAdded(id -> true);
+        latency(prefix, heartbeats, number("seconds"));
+        wanted = moved.getAsLong() - wanted;
+        all = heartbeats.peersAdded(id -> true) - all;
+        double minutes = Timing.millisSince(from) / 60_000;
+        print(prefix + "peers_a_minute", wanted / minutes);
+        print(prefix + "other_peers_a_minute", Math.max(0, all - wanted) / minutes);
     }
 
     /** Reports the duration of a step, and its longest time without a timestamp. */

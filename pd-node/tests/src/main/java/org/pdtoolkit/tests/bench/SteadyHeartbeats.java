@@ -3,14 +3,20 @@ package org.pdtoolkit.tests.bench;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tools.simulator.OperatedRegion;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
@@ -19,7 +25,8 @@ import org.pdtoolkit.wire.pdpb.TimeInterval;
 
 /**
  * Sends region heartbeats at an even rate and in scattered order, on one stream per store, and each
- * store's own heartbeat every ten seconds. The stores follow the leader, and execute no operators.
+ * store's own heartbeat every ten seconds. The stores follow the leader. They execute each step of
+ * an operator at once, and report the result.
  */
 final class SteadyHeartbeats implements AutoCloseable {
     private static final long TICK_NANOS = 2_000_000;
@@ -43,7 +50,18 @@ final class SteadyHeartbeats implements AutoCloseable {
             new ArrayList<>();
     private final AtomicLong sent = new AtomicLong();
     private final Set<Long> repaired = ConcurrentHashMap.newKeySet();
+    private final Queue<RegionHeartbeatResponse> commands = new ConcurrentLinkedQueue<>();
+
+    /** The regions that have received a command, by position. Used only by {@link #thread}. */
+    private final Map<Integer, OperatedRegion> operated = new HashMap<>();
+
+    /** The peers that operators have added and removed, by store. */
+    private final Map<Long, Long> added = new ConcurrentHashMap<>();
+
+    private final Map<Long, Long> removed = new ConcurrentHashMap<>();
+    private volatile int stores;
     private PDGrpc.PDStub leader;
+    private PDGrpc.PDStub regionCalls;
     private volatile AtomicBoolean broken = new AtomicBoolean(true);
     private volatile boolean running = true;
     private volatile long lostStore;
@@ -58,6 +76,7 @@ final class SteadyHeartbeats implements AutoCloseable {
         this.storeEndpoints = storeEndpoints;
         this.loader = loader;
         this.perSecond = perSecond;
+        stores = loader.stores();
         thread.setDaemon(true);
         thread.start();
     }
@@ -78,26 +97,56 @@ final class SteadyHeartbeats implements AutoCloseable {
         return repaired.size();
     }
 
+    /** Starts further stores, which have no regions. */
+    void addStores(int count) {
+        for (int i = 0; i < count; i++) {
+            loader.register(stores + i);
+        }
+        stores += count;
+    }
+
+    /** Returns the number of peers that operators have added to some stores. */
+    long peersAdded(LongPredicate onStore) {
+        return sum(added, onStore);
+    }
+
+    long peersRemoved(LongPredicate onStore) {
+        return sum(removed, onStore);
+    }
+
+    private static long sum(Map<Long, Long> byStore, LongPredicate onStore) {
+        return byStore.entrySet().stream()
+                .filter(store -> onStore.test(store.getKey()))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+
     private void run() {
         long began = System.nanoTime();
         long regions = 0;
-        long stores = 0;
+        double storesDueMillis = 0;
+        int nextStore = 0;
         while (running) {
             boolean connected = !broken.get() || connect();
             double millis = Timing.millisSince(began);
+            int pass = 1 + (int) (regions / loader.regions());
             for (; regions < millis * perSecond / 1_000; regions++) {
                 if (connected) {
-                    sendRegion(regions);
+                    int index = (int) (regions % loader.regions() * STRIDE % loader.regions());
+                    send(heartbeat(index, 1 + (int) (regions / loader.regions())));
                 }
             }
-            for (;
-                    stores < millis * loader.stores() / RegionLoader.STORE_HEARTBEAT_MILLIS;
-                    stores++) {
-                int index = (int) (stores % loader.stores());
-                if (connected && index + 1 != lostStore) {
+            for (int left = commands.size(); connected && left > 0; left--) {
+                execute(commands.remove(), pass);
+            }
+            while (storesDueMillis < millis) {
+                storesDueMillis += (double) RegionLoader.STORE_HEARTBEAT_MILLIS / stores;
+                if (connected && nextStore + 1 != lostStore) {
                     leader.storeHeartbeat(
-                            loader.storeHeartbeat(index), new Responses<>(response -> {}, broken));
+                            loader.storeHeartbeat(nextStore),
+                            new Responses<>(response -> {}, broken));
                 }
+                nextStore = (nextStore + 1) % stores;
             }
             LockSupport.parkNanos(connected ? TICK_NANOS : RECONNECT_NANOS);
         }
@@ -113,12 +162,7 @@ final class SteadyHeartbeats implements AutoCloseable {
         }
         broken = new AtomicBoolean();
         leader = PDGrpc.newStub(storeEndpoints.channel(url));
-        PDGrpc.PDStub regions = PDGrpc.newStub(endpoints.channel(url));
-        for (int i = 0; i < loader.stores(); i++) {
-            streams.add(
-                    (ClientCallStreamObserver<RegionHeartbeatRequest>)
-                            regions.regionHeartbeat(new Responses<>(this::onCommand, broken)));
-        }
+        regionCalls = PDGrpc.newStub(endpoints.channel(url));
         return true;
     }
 
@@ -127,10 +171,12 @@ final class SteadyHeartbeats implements AutoCloseable {
         streams.clear();
     }
 
-    private void sendRegion(long number) {
-        int index = (int) (number % loader.regions() * STRIDE % loader.regions());
-        RegionHeartbeatRequest.Builder heartbeat =
-                loader.heartbeat(index, 1 + (int) (number / loader.regions()));
+    private RegionHeartbeatRequest.Builder heartbeat(int index, int pass) {
+        RegionHeartbeatRequest.Builder heartbeat = loader.heartbeat(index, pass);
+        OperatedRegion changed = operated.isEmpty() ? null : operated.get(index);
+        if (changed != null) {
+            changed.describe(heartbeat);
+        }
         long now = System.currentTimeMillis() / 1_000;
         heartbeat.setInterval(
                 TimeInterval.newBuilder()
@@ -139,8 +185,17 @@ final class SteadyHeartbeats implements AutoCloseable {
         if (lostStore != 0) {
             reportLoss(heartbeat);
         }
-        ClientCallStreamObserver<RegionHeartbeatRequest> stream =
-                streams.get((int) heartbeat.getLeader().getStoreId() - 1);
+        return heartbeat;
+    }
+
+    private void send(RegionHeartbeatRequest.Builder heartbeat) {
+        int store = (int) heartbeat.getLeader().getStoreId();
+        while (streams.size() < store) {
+            streams.add(
+                    (ClientCallStreamObserver<RegionHeartbeatRequest>)
+                            regionCalls.regionHeartbeat(new Responses<>(commands::add, broken)));
+        }
+        ClientCallStreamObserver<RegionHeartbeatRequest> stream = streams.get(store - 1);
         if (stream.isReady()) {
             stream.onNext(heartbeat.build());
             sent.incrementAndGet();
@@ -160,17 +215,29 @@ final class SteadyHeartbeats implements AutoCloseable {
         }
     }
 
-    private void onCommand(RegionHeartbeatResponse command) {
-        if (lostStore != 0
-                && (command.hasChangePeer() || command.hasChangePeerV2())
-                && loader
-                        .heartbeat(RegionLoader.index(command.getRegionId()))
-                        .getRegion()
-                        .getPeersList()
-                        .stream()
-                        .anyMatch(peer -> peer.getStoreId() == lostStore)) {
+    private void execute(RegionHeartbeatResponse command, int pass) {
+        if (command.getRegionId() == 0) {
+            return; // A keepalive.
+        }
+        int index = RegionLoader.index(command.getRegionId());
+        // From the heartbeat, because a lost store's regions have elected another leader.
+        OperatedRegion region = new OperatedRegion(heartbeat(index, pass));
+        List<Long> before = region.stores();
+        if (!region.execute(command)) {
+            return;
+        }
+        operated.put(index, region);
+        List<Long> after = region.stores();
+        after.stream()
+                .filter(id -> !before.contains(id))
+                .forEach(id -> added.merge(id, 1L, Long::sum));
+        before.stream()
+                .filter(id -> !after.contains(id))
+                .forEach(id -> removed.merge(id, 1L, Long::sum));
+        if (before.contains(lostStore) && !command.hasTransferLeader()) {
             repaired.add(command.getRegionId());
         }
+        send(heartbeat(index, pass));
     }
 
     @Override
