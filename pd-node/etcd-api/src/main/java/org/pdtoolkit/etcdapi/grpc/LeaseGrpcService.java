@@ -6,6 +6,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.pdtoolkit.kv.EtcdKv;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
@@ -80,7 +82,12 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
                 () ->
                         leader.call(
                                 () ->
-                                        mine.leaseTimeToLive(request.getID(), request.getKeys())
+                                        confirmingAbsence(
+                                                        () ->
+                                                                mine.leaseTimeToLive(
+                                                                        request.getID(),
+                                                                        request.getKeys()),
+                                                        status -> status.grantedTtl() == 0)
                                                 .thenApply(LeaseGrpcService::response),
                                 channel -> forward(caller, channel, request)),
                 answer -> answer.toBuilder().setHeader(headers.at(kv.revision())).build());
@@ -119,12 +126,28 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
     /** Renews a lease and returns its TTL in seconds, or 0 if the lease does not exist. */
     CompletableFuture<Long> renew(Context caller, long id) {
         LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
+        EtcdKv mine = kv.as(CallIdentity.of(caller));
         return leader.call(
                 () ->
-                        kv.as(CallIdentity.of(caller))
-                                .leaseKeepAlive(id)
-                                .thenApply(lease -> lease.ttl()),
+                        confirmingAbsence(
+                                () -> mine.leaseKeepAlive(id).thenApply(lease -> lease.ttl()),
+                                ttl -> ttl <= 0),
                 channel -> forward(caller, channel, request));
+    }
+
+    /**
+     * Repeats a lookup that has found no lease, after a read barrier. A follower can acknowledge a
+     * grant before the leader has applied it, and a client gives up a lease that it is told is
+     * gone.
+     */
+    private <T> CompletableFuture<T> confirmingAbsence(
+            Supplier<CompletableFuture<T>> lookup, Predicate<T> absent) {
+        return lookup.get()
+                .thenCompose(
+                        first ->
+                                absent.test(first)
+                                        ? kv.barrier().thenCompose(applied -> lookup.get())
+                                        : CompletableFuture.completedFuture(first));
     }
 
     /**

@@ -15,10 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.function.Executable;
 import org.pdtoolkit.etcdapi.gateway.JsonGateway;
 import org.pdtoolkit.etcdapi.gateway.LocalServices;
 import org.pdtoolkit.kv.AuthControl;
+import org.pdtoolkit.kv.EtcdKv;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.machine.KvLimits;
 import org.pdtoolkit.member.NodeRuntime;
@@ -67,11 +69,12 @@ final class EtcdNode implements AutoCloseable {
         return new EtcdAccess(auth, tokens, new PasswordHasher(4), false);
     }
 
-    private EtcdNode(NodeRuntime runtime, Optional<Consensus> consensus) {
+    private EtcdNode(
+            NodeRuntime runtime, Optional<Consensus> consensus, UnaryOperator<EtcdKv> store) {
         this.runtime = runtime;
         EtcdBackend backend =
                 new EtcdBackend(
-                        runtime.etcd(),
+                        store.apply(runtime.etcd()),
                         consensus.orElse(runtime.consensus()),
                         runtime.maintenance(),
                         runtime.members(),
@@ -108,6 +111,13 @@ final class EtcdNode implements AutoCloseable {
      * member's real Raft state.
      */
     static EtcdNode start(Path directory, Optional<Consensus> consensus) throws Exception {
+        return start(directory, consensus, UnaryOperator.identity());
+    }
+
+    /** Starts the member. The services use the store through {@code store}. */
+    static EtcdNode start(
+            Path directory, Optional<Consensus> consensus, UnaryOperator<EtcdKv> store)
+            throws Exception {
         InetSocketAddress peer = Ports.address();
         List<String> urls = List.of("http://127.0.0.1:" + peer.getPort());
         NodeOptions options =
@@ -144,7 +154,7 @@ final class EtcdNode implements AutoCloseable {
                         });
         runtime.start();
         runtime.ready().get(Await.SECONDS, TimeUnit.SECONDS);
-        return new EtcdNode(runtime, consensus);
+        return new EtcdNode(runtime, consensus, store);
     }
 
     /** Returns the code and message with which the call fails, as clients print them. */
