@@ -321,10 +321,14 @@ public final class SteadyBench {
         pdctl("config set max-store-down-time " + DOWN_SECONDS + "s");
         long from = System.nanoTime();
         heartbeats.lose(LOST_STORE);
-        poll("a repair", () -> heartbeats.repairsStarted() > 0);
+        // Earlier moves are balancing. The store's last heartbeat can be one interval old.
+        Timing.sleep(1_000L * DOWN_SECONDS - RegionLoader.STORE_HEARTBEAT_MILLIS);
+        LongSupplier replaced = () -> heartbeats.peersRemoved(id -> id == LOST_STORE);
+        long balanced = replaced.getAsLong();
+        poll("a repair", () -> replaced.getAsLong() > balanced);
         print("first_repair_seconds_after_down", Timing.millisSince(from) / 1_000 - DOWN_SECONDS);
-        moves("repair_", heartbeats, () -> heartbeats.peersRemoved(id -> id == LOST_STORE));
-        print("repairs_started", heartbeats.repairsStarted());
+        moves("repair_", heartbeats, replaced);
+        print("repairs_started", (double) (replaced.getAsLong() - balanced));
     }
 
     /** Drains a store for a while, and then takes it back. */

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,7 +48,6 @@ final class SteadyHeartbeats implements AutoCloseable {
     private final List<ClientCallStreamObserver<RegionHeartbeatRequest>> streams =
             new ArrayList<>();
     private final AtomicLong sent = new AtomicLong();
-    private final Set<Long> repaired = ConcurrentHashMap.newKeySet();
     private final Queue<RegionHeartbeatResponse> commands = new ConcurrentLinkedQueue<>();
 
     /** The regions that have received a command, by position. Used only by {@link #thread}. */
@@ -90,11 +88,6 @@ final class SteadyHeartbeats implements AutoCloseable {
     void lose(long storeId) {
         lostAtNanos = System.nanoTime();
         lostStore = storeId;
-    }
-
-    /** Returns the number of the lost store's regions that received a peer change. */
-    int repairsStarted() {
-        return repaired.size();
     }
 
     /** Starts further stores, which have no regions. */
@@ -234,9 +227,6 @@ final class SteadyHeartbeats implements AutoCloseable {
         before.stream()
                 .filter(id -> !after.contains(id))
                 .forEach(id -> removed.merge(id, 1L, Long::sum));
-        if (before.contains(lostStore) && !command.hasTransferLeader()) {
-            repaired.add(command.getRegionId());
-        }
         send(heartbeat(index, pass));
     }
 
