@@ -25,6 +25,7 @@ import org.pdtoolkit.storage.support.Fuse;
  * space.1.G   HISTORY of generation G: key → value
  * space.2.G   META of generation G
  * space.3.0   REGIONS
+ * space.trim  empty; exists from the removal of a generation until its space is released
  * state       0 → applied index 8 | applied term 8 | generation 8 | encoded members
  * </pre>
  *
@@ -41,11 +42,15 @@ final class H2OrderedStore implements OrderedStore {
     private static final long RECORD = 0;
     private static final int MEMBERS = 24;
 
+    /** Named like a map of another generation, so that earlier releases remove it. */
+    private static final String TRIM_MARKER = "space.trim";
+
     private final VersionedStore store;
     private final Fuse fuse;
     private final MVMap<Long, Bytes> records;
     private final Map<Space, MVMap<Bytes, Bytes>> maps = new EnumMap<>(Space.class);
     private long generation;
+    private boolean trimDue;
     private volatile Image image;
     private volatile long durableIndex;
 
@@ -103,7 +108,12 @@ final class H2OrderedStore implements OrderedStore {
     }
 
     private MVMap<Bytes, Bytes> open(Space space, long ofGeneration) {
-        return store.map(name(space, ofGeneration), BytesType.INSTANCE, BytesType.INSTANCE);
+        return open(name(space, ofGeneration));
+    }
+
+    /** Opens a map with explicit data types, or MVStore would use its defaults. */
+    private MVMap<Bytes, Bytes> open(String name) {
+        return store.map(name, BytesType.INSTANCE, BytesType.INSTANCE);
     }
 
     private static String name(Space space, long generation) {
@@ -121,9 +131,12 @@ final class H2OrderedStore implements OrderedStore {
                 current |= name.equals(name(space, generation));
             }
             if (name.startsWith("space.") && !current) {
-                // Open the map with explicit data types, or MVStore would use its defaults.
-                store.store().removeMap(store.map(name, BytesType.INSTANCE, BytesType.INSTANCE));
-                store.trimWithNextSave();
+                trimDue = true;
+                if (!name.equals(TRIM_MARKER)) {
+                    store.store().removeMap(open(name));
+                    open(TRIM_MARKER);
+                    store.trimWithNextSave();
+                }
             }
         }
     }
@@ -156,6 +169,9 @@ final class H2OrderedStore implements OrderedStore {
     public void commit(Batch batch, AppliedState applied) {
         fuse.check();
         Contract.requireForward(image.applied(), applied);
+        if (trimDue) {
+            trim();
+        }
         if (store.shouldSave()) {
             save(); // Save before applying, so a full disk rejects the whole batch.
         }
@@ -231,6 +247,8 @@ final class H2OrderedStore implements OrderedStore {
     /** Releases the space of removed maps, but not if most of the state would have to move. */
     private void trim() {
         store.trim(VersionedStore.GARBAGE_FACTOR);
+        store.store().removeMap(open(TRIM_MARKER));
+        trimDue = false;
     }
 
     @Override

@@ -316,4 +316,47 @@ class DiskUsageTest {
             assertEquals(2 * Journal.SECTOR, written);
         }
     }
+
+    @Test
+    void aKillAtAnyStepOfAnInstallLeavesNoMoreSpaceThanTheInstall() {
+        install();
+        SimulatedDisk installed = disk;
+        disk = installed.afterKill();
+        install();
+        int steps = disk.steps();
+        long limit = size(H2Storage.STATE) + (256 << 10);
+        for (int step = steps / 3; step < steps; step += steps / 16) {
+            disk = installed.afterKill();
+            disk.losePowerAt(step);
+            assertThrows(Throwable.class, this::install);
+            assertTrue(disk.lostPower());
+            disk = disk.afterKill();
+            try (Storage storage = open(OPTIONS)) {
+                storage.ordered().commit(new Batch(), next(storage.ordered()));
+                assertEquals(expected, contents(storage.ordered()));
+            }
+            long left = size(H2Storage.STATE);
+            assertTrue(left <= limit, left + " bytes after step " + step);
+        }
+    }
+
+    /** Replaces the state, always with the same pairs. */
+    private void install() {
+        while (expected.size() < 1_000) {
+            expected.put(value(16), value(1_000));
+        }
+        try (Storage storage = open(OPTIONS)) {
+            storage.ordered()
+                    .replace(
+                            expected.entrySet().stream()
+                                    .map(
+                                            pair ->
+                                                    new Batch.Write(
+                                                            Space.HISTORY,
+                                                            pair.getKey(),
+                                                            pair.getValue()))
+                                    .iterator(),
+                            next(storage.ordered()));
+        }
+    }
 }
