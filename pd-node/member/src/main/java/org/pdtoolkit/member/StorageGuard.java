@@ -1,6 +1,7 @@
 package org.pdtoolkit.member;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -173,6 +174,7 @@ final class StorageGuard implements Worker {
 
     private void step() {
         if (left) {
+            restoreMark();
             recheck();
             return;
         }
@@ -186,6 +188,19 @@ final class StorageGuard implements Worker {
             writeMark();
         } else if (committed() > marked) {
             writeMark();
+        }
+    }
+
+    /** A deletion of all files may reach the mark only after this member has left. */
+    private void restoreMark() {
+        try {
+            if (!corrupt
+                    && Files.notExists(directory.resolve(CommitMark.NAME))
+                    && storage.filesOfLog().stream().allMatch(Files::notExists)) {
+                writeMark();
+            }
+        } catch (StorageException e) {
+            LOG.debug("cannot list the log in {}: {}", directory, e.toString());
         }
     }
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.kv.Maintenance;
@@ -31,6 +32,7 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.Directories;
 import org.pdtoolkit.storage.tck.FileDamage;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
+import org.pdtoolkit.tests.support.Await;
 
 /** Tests the ways to save the only copy of the data, and the layouts that are no loss. */
 @Tag("slow")
@@ -199,6 +201,28 @@ class LostLogTest {
         assertThrows(StorageException.Corrupt.class, () -> start(data, backend, false));
         assertThrows(StorageException.Corrupt.class, () -> start(data, backend, true));
         assertEquals(ExitCode.DAMAGED.number(), Tool.run("verify", data).code());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"file,true", "file,false", "h2,true", "h2,false"})
+    void aDeletionThatOutlastsItsDetectionBeginsNoNewCluster(String backend, boolean stopsAtOnce)
+            throws Exception {
+        Path data = folder.resolve("data");
+        Path mark = data.resolve(CommitMark.NAME);
+        try (SoleMember member = filled(data, backend)) {
+            try (Stream<Path> entries = Files.list(data)) {
+                for (Path entry : entries.filter(path -> !path.equals(mark)).toList()) {
+                    Directories.deleteAll(entry);
+                }
+            }
+            member.awaitCheck();
+            member.awaitRechecks();
+            Files.delete(mark);
+            if (!stopsAtOnce) {
+                Await.until("the mark", () -> CommitMark.read(data).isPresent());
+            }
+        }
+        assertThrows(StorageException.Corrupt.class, () -> start(data, backend, false));
     }
 
     @ParameterizedTest
