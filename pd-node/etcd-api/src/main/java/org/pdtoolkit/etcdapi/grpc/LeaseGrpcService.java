@@ -137,7 +137,7 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
 
     /**
      * Repeats a lookup that has found no lease, after a read barrier. A follower can acknowledge a
-     * grant before the leader has applied it, and a client gives up a lease that it is told is
+     * grant before the leader has applied it, and a client gives up a lease that is reported as
      * gone.
      */
     private <T> CompletableFuture<T> confirmingAbsence(

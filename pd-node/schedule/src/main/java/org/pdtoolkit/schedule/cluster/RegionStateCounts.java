@@ -224,7 +224,7 @@ public final class RegionStateCounts {
             case EXTRA_PEER -> region.peerCount() > wantedPeers(region);
             case DOWN_PEER -> !region.downPeers().isEmpty();
             case PENDING_PEER -> !region.pendingPeers().isEmpty();
-            case OFFLINE_PEER -> !removing.isEmpty() && hasPeerOnRemovingStore(region);
+            case OFFLINE_PEER -> !removing.isEmpty() && region.hasPeerOn(removing);
             case LEARNER_PEER -> hasLearner(region);
             case EMPTY_REGION -> mib <= EMPTY_MIB;
             case OVERSIZED_REGION -> mib >= sizes.maxMib() || keys >= sizes.maxKeys();
@@ -233,15 +233,6 @@ public final class RegionStateCounts {
                             && keys <= RegionSizes.maxMergeKeys(settings);
             case WITNESS_LEADER -> region.leader() != null && region.leader().witness();
         };
-    }
-
-    private boolean hasPeerOnRemovingStore(Region region) {
-        for (int peer = 0; peer < region.peerCount(); peer++) {
-            if (removing.contains(region.storeId(peer))) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static boolean hasLearner(Region region) {

@@ -60,20 +60,11 @@ public record RegionFilter(
     /** Applies all filters but the checks. A region that has not reported has no size. */
     public boolean accepts(Region region) {
         long bytes = region.sizeMib() << 20;
-        return (stores.isEmpty() || hasPeer(region, stores))
-                && (notStores.isEmpty() || !hasPeer(region, notStores))
+        return (stores.isEmpty() || region.hasPeerOn(stores))
+                && (notStores.isEmpty() || !region.hasPeerOn(notStores))
                 && (leaders.isEmpty()
                         || (region.hasLeader() && leaders.contains(region.leaderStoreId())))
                 && peers.accepts(region.peerCount())
                 && (!hasSize() || (bytes > 0 && bytes >= minBytes && bytes <= maxBytes));
-    }
-
-    private static boolean hasPeer(Region region, Set<Long> stores) {
-        for (int peer = 0; peer < region.peerCount(); peer++) {
-            if (stores.contains(region.storeId(peer))) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.region;
 
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -347,6 +348,16 @@ public final class Region extends FlowFields {
     public Peer peerOn(long storeId) {
         int index = PeerList.indexOfStore(peers, storeId);
         return index < 0 ? null : PeerList.peer(peers, index);
+    }
+
+    /** Returns whether the region has a peer on any of the stores. */
+    public boolean hasPeerOn(Set<Long> storeIds) {
+        for (int peer = 0; peer < peerCount(); peer++) {
+            if (storeIds.contains(storeId(peer))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the peer with the id, or null if there is none. */

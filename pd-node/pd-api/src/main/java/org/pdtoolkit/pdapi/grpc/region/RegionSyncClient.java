@@ -37,7 +37,7 @@ public final class RegionSyncClient implements AutoCloseable {
 
     private static final int GRACE_TICKS = 30;
 
-    /** The messages that may wait for the "regions" thread. Flow control holds back the rest. */
+    /** The messages that may be received but not yet handled. Flow control holds back the rest. */
     private static final int QUEUED_MAX = 32;
 
     private static final Logger LOG = LogManager.getLogger(RegionSyncClient.class);
