@@ -1,10 +1,10 @@
 package org.pdtoolkit.schedule.region;
 
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
 
 /**

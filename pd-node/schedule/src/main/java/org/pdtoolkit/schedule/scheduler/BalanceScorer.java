@@ -1,7 +1,9 @@
 package org.pdtoolkit.schedule.scheduler;
 
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.operator.Influence;
 import org.pdtoolkit.schedule.operator.OperatorController;
@@ -18,6 +20,9 @@ import org.pdtoolkit.schedule.store.StoreTable;
  * <p>Pending influence lowers a store's source score and raises its target score, so the store is
  * neither drained nor filled further until its operators finish. Together with the tolerance on
  * both sides, this keeps regions from moving back and forth.
+ *
+ * <p>A scorer serves one scheduling round. It caches the scores, which a round reads for each
+ * comparison of two stores.
  */
 final class BalanceScorer {
     /** The resource to balance. */
@@ -56,6 +61,9 @@ final class BalanceScorer {
     private final OperatorController operators;
     private final Influence planned = new Influence();
     private final long tolerated;
+    private final Map<Store, Double> scores = new IdentityHashMap<>();
+    private final Map<Store, Double> sourceScores = new IdentityHashMap<>();
+    private final Map<Store, Double> targetScores = new IdentityHashMap<>();
 
     BalanceScorer(BalanceScope scope, Load load, OperatorController operators) {
         this.scope = scope;
@@ -94,13 +102,18 @@ final class BalanceScorer {
     /** Adds the influence of an operator that has been created but not yet submitted. */
     void add(Influence more) {
         planned.add(more);
+        Stream.of(scores, sourceScores, targetScores)
+                .forEach(
+                        cache ->
+                                cache.keySet()
+                                        .removeIf(store -> more.stores().containsKey(store.id())));
     }
 
     /**
      * Returns the store's score after pending operators finish. Stores are sorted by this score.
      */
     double score(Store store) {
-        return score(store, pendingInfluence(store.id()));
+        return scores.computeIfAbsent(store, one -> score(one, pendingInfluence(one.id())));
     }
 
     /** Returns the scores of all stores, keyed by store id. */
@@ -119,11 +132,13 @@ final class BalanceScorer {
      * exceeds the {@link #targetScore} of the target store.
      */
     double sourceScore(Store store) {
-        return score(store, -weightedInfluence(store.id()) - tolerated);
+        return sourceScores.computeIfAbsent(
+                store, one -> score(one, -weightedInfluence(one.id()) - tolerated));
     }
 
     double targetScore(Store store) {
-        return score(store, weightedInfluence(store.id()) + tolerated);
+        return targetScores.computeIfAbsent(
+                store, one -> score(one, weightedInfluence(one.id()) + tolerated));
     }
 
     /**

@@ -8,6 +8,7 @@ final class HullAverage {
     private final Weighted half;
     private final Weighted whole;
     private final Weighted smoothed;
+    private double average;
 
     HullAverage(int length) {
         half = new Weighted(length / 2);
@@ -19,11 +20,12 @@ final class HullAverage {
         half.add(value);
         whole.add(value);
         smoothed.add(2 * half.get() - whole.get());
+        average = smoothed.get();
     }
 
     /** Returns the average, or 0 if no value has been added. */
     double get() {
-        return smoothed.get();
+        return average;
     }
 
     /** A linearly weighted moving average, in which the newest value has the highest weight. */
