@@ -208,6 +208,9 @@ find_ctl_flags() {
     jvm_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10
         -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
         -Dfile.encoding=UTF-8)
+    # A TLS handshake spends most of its time in the arithmetic of these packages.
+    jvm_flags+=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,sun.security.*::*,0.1'
+        '-XX:CompileCommand=CompileThresholdScaling,java.math.*::*,0.1')
     # The JVM refuses a second collector, and a maximum heap below the initial one.
     local inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
     [[ $inherited =~ -Xm[sn]|-XX:(Initial|Min|SoftMax)HeapSize= ]] || jvm_flags+=(-Xmx256m)

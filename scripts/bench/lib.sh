@@ -8,6 +8,7 @@ bench_flags=(-XX:+UseSerialGC -XX:TieredStopAtLevel=1)
 
 # The launcher to measure. PD_BENCH_NODE names another one, such as bin/pd-node of an unpacked archive.
 node_program=${PD_BENCH_NODE:-$root/scripts/pd-node}
+server_tls=() client_tls=()
 
 say() { printf 'bench: %s\n' "$*" >&2; }
 usage_error() { fail 2 "scripts/bench/${0##*/}: $1; see --help"; }
@@ -27,6 +28,14 @@ print_help() { sed -n '2,/^set /s/^# \{0,1\}//p' "$0"; }
 build_node() {
     [[ -n ${PD_BENCH_NODE:-} ]] || "$root/scripts/build"
     [[ -f $node_program && -x $node_program ]] || usage_error "PD_BENCH_NODE: $node_program is not an executable file"
+}
+
+# Creates certificates for loopback, and sets the flags server_tls and client_tls: create_certificates DIR
+create_certificates() {
+    rm -rf "$1"
+    "$node_program" certs init "$1" --member server=127.0.0.1 --client client >/dev/null
+    server_tls=(--cacert "$1/ca.pem" --cert "$1/server.pem" --key "$1/server-key.pem")
+    client_tls=(--cacert "$1/ca.pem" --cert "$1/client.pem" --key "$1/client-key.pem")
 }
 
 # Prints the major version of the Java that the measured pd-node runs on.

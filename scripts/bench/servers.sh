@@ -1,10 +1,11 @@
 # Runs one pd-node ("ours") and one PD ("theirs") for a benchmark. Source this file; do not run it.
 # The script sets systems, pd_server, base_port, dir and keep, and may set theirs_flags.
+# With scheme=https it must call create_certificates, and itself wait for the servers.
 # shellcheck shell=bash disable=SC2034,SC2154
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/lib.sh"
 
-ready_seconds=60 stop_seconds=20
+ready_seconds=60 stop_seconds=20 scheme=http
 theirs_flags=()
 declare -A pid_of=() port_of=()
 
@@ -27,7 +28,7 @@ start_servers() {
         start_server "$system"
     done
     for system in "${systems[@]}"; do
-        await_server "$system"
+        [[ $scheme == https ]] || await_server "$system"
     done
 }
 
@@ -37,7 +38,7 @@ start_server() {
     [[ $system == theirs ]] && program=("$pd_server" --log-file "$dir/$system/server.log" "${theirs_flags[@]}")
     mkdir -p "$dir/$system"
     "${program[@]}" --name bench --data-dir "$dir/$system/data" \
-        --client-urls "http://127.0.0.1:$port" --peer-urls "http://127.0.0.1:$((port + 1))" \
+        --client-urls "$scheme://127.0.0.1:$port" --peer-urls "$scheme://127.0.0.1:$((port + 1))" "${server_tls[@]}" \
         >"$dir/$system/log" 2>&1 </dev/null &
     pid_of[$system]=$!
 }

@@ -102,6 +102,41 @@ tests:
         exp_samples:
           - {labels: '{alertname="PdCertificateExpiresSoon"}', value: 1}
 
+  - name: PdTlsFilesRefused
+    interval: 1m
+    input_series:
+      - series: 'pd_tls_files_refused{job="pd",cluster="main",instance="pd1",port="peer"}'
+        values: '1x90'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="PdTlsFilesRefused"}', value: 1}
+
+  - name: PdClientCertificateExpiresSoon
+    interval: 1m
+    input_series:
+      - series: 'pd_tls_client_certificate_expiry_timestamp_seconds{job="pd",cluster="main",instance="pd1",subject="CN=tikv1",state="accepted"}'
+        values: '2000000x90'
+      - series: 'pd_tls_client_certificate_expiry_timestamp_seconds{job="pd",cluster="main",instance="pd2",subject="CN=tikv1",state="accepted"}'
+        values: '2000000x90'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="PdClientCertificateExpiresSoon"}', value: 1}
+
+  - name: PdClientCertificateExpired
+    interval: 1m
+    input_series:
+      - series: 'pd_tls_client_certificate_expiry_timestamp_seconds{job="pd",cluster="main",instance="pd1",subject="CN=tikv1",state="refused"}'
+        values: '1x90'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="PdClientCertificateExpired"}', value: 1}
+
   - name: PdInternalErrors
     interval: 1m
     input_series:
@@ -259,6 +294,28 @@ tests:
             exp_annotations:
               summary: Store 4 of cluster main sends no heartbeats.
               next_step: Run pdctl explain store 4. If most stores are down, see lost-quorum.md.
+
+  - name: PdStoreUnreachable (through a change of leader)
+    interval: 1m
+    input_series:
+      - series: 'pd_cluster_status{job="pd",cluster="main",instance="pd1",store="4",type="store_disconnected_count"}'
+        values: '1x57 stale'
+      - series: 'pd_cluster_status{job="pd",cluster="main",instance="pd2",store="4",type="store_disconnected_count"}'
+        values: '_x59 0 1x30'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{alertname="PdStoreUnreachable"}', value: 1}
+
+  - name: PdStoreUnreachable (not for a short restart, and not after the store is back)
+    interval: 1m
+    input_series:
+      - series: 'pd_cluster_status{job="pd",cluster="main",instance="pd1",store="4",type="store_disconnected_count"}'
+        values: '0x9 1 1 0x9 1x9 0x30'
+    alert_rule_test:
+      - {alertname: PdStoreUnreachable, eval_time: 13m, exp_alerts: []}
+      - {alertname: PdStoreUnreachable, eval_time: 36m, exp_alerts: []}
 
   - name: PdStoreLowSpace
     interval: 1m

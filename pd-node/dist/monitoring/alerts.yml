@@ -1,5 +1,7 @@
 # Alert rules for the job "pd" of prometheus.yml and for tidb-operator's jobs, NAMESPACE-CLUSTER-pd.
 # They group by job and cluster, because two namespaces may have clusters of the same name.
+# Only the PD leader reports on the cluster, so those rules look back 3 minutes and drop the instance:
+# they keep firing while the leader changes.
 # The guides that they name are in docs/guides.
 # Test a change with: promtool test rules alerts-test.yml
 groups:
@@ -68,6 +70,33 @@ groups:
           summary: "The certificate of {{ $labels.instance }}, or its CA, expires within 30 days."
           next_step: "Run pd-node certs renew; see tls.md."
 
+      - alert: PdTlsFilesRefused
+        expr: max by (job, cluster, instance) (pd_tls_files_refused{job=~"pd|.+-.+-pd"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its new TLS files, and may not come back from a restart."
+          next_step: "Run pdctl certs, which names the problem; see tls.md."
+
+      - alert: PdClientCertificateExpiresSoon
+        expr: |
+          min by (job, cluster, subject) (pd_tls_client_certificate_expiry_timestamp_seconds{job=~"pd|.+-.+-pd", state="accepted"})
+          - time() < 30 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate {{ $labels.subject }} of a client of cluster {{ $labels.cluster }}, or its CA, expires within 30 days."
+          next_step: "Run pdctl certs, which names its hosts; see tls.md."
+
+      - alert: PdClientCertificateExpired
+        expr: min by (job, cluster, subject) (pd_tls_client_certificate_expiry_timestamp_seconds{job=~"pd|.+-.+-pd", state="refused"})
+        labels:
+          severity: critical
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has refused the client {{ $labels.subject }}, whose certificate or CA has expired."
+          next_step: "Run pdctl certs, which names its address; see tls.md."
+
       - alert: PdInternalErrors
         expr: |
           increase(pd_internal_errors_total{job=~"pd|.+-.+-pd"}[15m]) > 0
@@ -80,7 +109,7 @@ groups:
           next_step: "Run pdctl doctor, and report the stack trace from the log of that member."
 
       - alert: PdInvalidRecords
-        expr: pd_invalid_records{job=~"pd|.+-.+-pd"} > 0
+        expr: max by (job, cluster) (max_over_time(pd_invalid_records{job=~"pd|.+-.+-pd"}[3m])) > 0
         for: 5m
         labels:
           severity: warning
@@ -166,18 +195,23 @@ groups:
           next_step: "See clock-trouble.md."
 
       - alert: PdTimestampsAheadOfClock
-        expr: pd_cluster_tso_gap_millionseconds{job=~"pd|.+-.+-pd"} < -10000
-        for: 5m
+        expr: min by (job, cluster) (min_over_time(pd_cluster_tso_gap_millionseconds{job=~"pd|.+-.+-pd"}[3m])) < -10000
+        for: 8m
         labels:
           severity: warning
         annotations:
-          summary: "Timestamps are more than 10 s ahead of the clock of {{ $labels.instance }}."
+          summary: "Timestamps are more than 10 s ahead of the clock of the leader of cluster {{ $labels.cluster }}."
           next_step: "See clock-trouble.md."
 
   - name: pd-stores
     rules:
       - alert: PdStoreUnreachable
-        expr: max by (job, cluster, store) (pd_cluster_status{job=~"pd|.+-.+-pd", type=~"store_(disconnected|unhealth|down)_count"}) == 1
+        # A new leader counts a store as up for 20 s. Looking back only once the alert fires keeps it
+        # from firing for a short restart.
+        expr: |
+          max by (job, cluster, store) (pd_cluster_status{job=~"pd|.+-.+-pd", type=~"store_(disconnected|unhealth|down)_count"}) == 1
+          or max by (job, cluster, store) (max_over_time(pd_cluster_status{job=~"pd|.+-.+-pd", type=~"store_(disconnected|unhealth|down)_count"}[3m])) == 1
+            and on (job, cluster, store) ALERTS{job=~"pd|.+-.+-pd", alertname="PdStoreUnreachable", alertstate="firing"}
         for: 2m
         labels:
           severity: critical
@@ -186,8 +220,8 @@ groups:
           next_step: "Run pdctl explain store {{ $labels.store }}. If most stores are down, see lost-quorum.md."
 
       - alert: PdStoreLowSpace
-        expr: pd_cluster_status{job=~"pd|.+-.+-pd", type="store_low_space_count"} == 1
-        for: 5m
+        expr: max by (job, cluster, store) (max_over_time(pd_cluster_status{job=~"pd|.+-.+-pd", type="store_low_space_count"}[3m])) == 1
+        for: 8m
         labels:
           severity: warning
         annotations:
@@ -195,7 +229,7 @@ groups:
           next_step: "See full-disk.md."
 
       - alert: PdRegionsLackReplicas
-        expr: sum by (job, cluster) (pd_regions_status{job=~"pd|.+-.+-pd", type=~"(miss|down)-peer-region-count"}) > 0
+        expr: max by (job, cluster) (max_over_time(pd_regions_status{job=~"pd|.+-.+-pd", type=~"(miss|down)-peer-region-count"}[3m])) > 0
         for: 45m
         labels:
           severity: warning
@@ -204,7 +238,7 @@ groups:
           next_step: "Run pdctl doctor, which names the cause."
 
       - alert: PdDrainStuck
-        expr: changes(pd_cluster_progress{job=~"pd|.+-.+-pd", action="removing"}[30m]) == 0
+        expr: max by (job, cluster, store) (changes(pd_cluster_progress{job=~"pd|.+-.+-pd", action="removing"}[30m])) == 0
         for: 15m
         labels:
           severity: warning
@@ -213,7 +247,7 @@ groups:
           next_step: "Run pdctl explain store {{ $labels.store }}; see drain-a-store.md."
 
       - alert: PdSchedulingHalted
-        expr: pd_scheduling_allowance_status{job=~"pd|.+-.+-pd", kind="halt-scheduling"} == 1
+        expr: max by (job, cluster) (max_over_time(pd_scheduling_allowance_status{job=~"pd|.+-.+-pd", kind="halt-scheduling"}[3m])) == 1
         for: 30m
         labels:
           severity: warning
@@ -222,8 +256,8 @@ groups:
           next_step: "When the maintenance is over, run pdctl config set halt-scheduling false."
 
       - alert: PdSitesNotInSync
-        expr: max by (job, cluster) (pd_replication_dr_state{job=~"pd|.+-.+-pd"}) > 1
-        for: 5m
+        expr: max by (job, cluster) (max_over_time(pd_replication_dr_state{job=~"pd|.+-.+-pd"}[3m])) > 1
+        for: 8m
         labels:
           severity: warning
         annotations:
@@ -231,7 +265,7 @@ groups:
           next_step: "Run pdctl doctor, which names the state and what it waits for."
 
       - alert: PdGcBehind
-        expr: max by (job, cluster, keyspace, holder) (pd_gc_lag_seconds{job=~"pd|.+-.+-pd"}) > 86400
+        expr: max by (job, cluster, keyspace, holder) (max_over_time(pd_gc_lag_seconds{job=~"pd|.+-.+-pd"}[3m])) > 86400
         for: 30m
         labels:
           severity: warning
@@ -239,7 +273,7 @@ groups:
           summary: "GC in cluster {{ $labels.cluster }} (keyspace {{ $labels.keyspace }}) is {{ $value | humanizeDuration }} behind, held by {{ $labels.holder }}."
           next_step: "Run pdctl doctor, which names the service, barrier or transaction."
       - alert: PdChangefeedBehind
-        expr: max by (job, cluster, keyspace, holder) (pd_gc_lag_seconds{job=~"pd|.+-.+-pd",holder=~"ticdc-.+"}) > 21600
+        expr: max by (job, cluster, keyspace, holder) (max_over_time(pd_gc_lag_seconds{job=~"pd|.+-.+-pd",holder=~"ticdc-.+"}[3m])) > 21600
         for: 15m
         labels:
           severity: warning

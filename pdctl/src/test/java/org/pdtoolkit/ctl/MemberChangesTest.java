@@ -224,6 +224,16 @@ class MemberChangesTest {
     }
 
     @Test
+    void anUpdateDoesNotTakeATimeoutForAnOldRelease() {
+        try (PdServer slow = PdServer.start().stall("GET /pd/api/v1/admin/peers")) {
+            Cli update =
+                    Cli.run("-u", slow.url(), "--timeout", "300ms", "member", "update", "--all");
+            assertTrue(update.err().contains("cannot get the peer connections"), update.err());
+            assertTrue(update.err().contains("timed out"), update.err());
+        }
+    }
+
+    @Test
     void anUpdateAsksForConfirmation() {
         cluster(pd, "vvv");
         String line = "-u " + pd.url() + " member update pd3 --peer-urls http://n:1";

@@ -93,6 +93,7 @@ class SchemaTest {
         lines.put("member ok-to-stop", "member ok-to-stop pd1");
         lines.put("store ok-to-stop", "store ok-to-stop 1");
         lines.put("tso allocators", "tso allocators");
+        lines.put("certs", "certs");
         lines.put("member status", "member status");
         lines.put("explain leader", "explain leader");
         TreeSet<String> tried = new TreeSet<>(lines.keySet());

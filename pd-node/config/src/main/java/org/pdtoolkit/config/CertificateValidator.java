@@ -1,7 +1,6 @@
 package org.pdtoolkit.config;
 
 import java.net.URI;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Set;
 import org.pdtoolkit.net.tls.CommonName;
 import org.pdtoolkit.net.tls.OwnCertificate;
 import org.pdtoolkit.net.tls.TlsFileException;
+import org.pdtoolkit.units.CertificateSummary;
 
 /**
  * Finds the reasons for which other members and clients would fail to connect over TLS.
@@ -18,8 +18,6 @@ import org.pdtoolkit.net.tls.TlsFileException;
  * part, and it picks up a corrected certificate without a restart.
  */
 final class CertificateValidator {
-    private static final Duration EXPIRY_WARNING = Duration.ofDays(30);
-
     private final NodeConfig config;
     private final Set<String> problems = new LinkedHashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
@@ -70,12 +68,12 @@ final class CertificateValidator {
         Instant now = Instant.now();
         try {
             own.problems(now).forEach(problem -> problems.add(problem + "; see pd-node-certs(8)"));
-            Instant expiry = own.expiry();
-            if (expiry.isAfter(now) && expiry.isBefore(now.plus(EXPIRY_WARNING))) {
+            CertificateSummary summary = own.summary();
+            if (summary.expires().isAfter(now) && summary.isDue(now)) {
                 warnings.add(
                         ("the certificate %s or its CA expires soon, at %s; renew it, for"
                                         + " example with 'pd-node certs renew'")
-                                .formatted(own.files().certificate(), expiry));
+                                .formatted(own.files().certificate(), summary.expires()));
             }
         } catch (TlsFileException e) {
             // SecurityValidator reports files that cannot be loaded.
@@ -83,10 +81,7 @@ final class CertificateValidator {
         }
         Set<String> allowed = own.files().rules().names();
         String name = CommonName.ofFile(own.files().certificate()).orElse("");
-        if (own.callsMembers()
-                && own.files().authority().isPresent()
-                && !allowed.isEmpty()
-                && !allowed.contains(name)) {
+        if (!own.allowsName(name)) {
             // Only a warning, because each member may list only the others.
             warnings.add(
                     ("the common name '%s' of %s is not among the allowed names of the %s"

@@ -54,7 +54,7 @@ public final class TlsSettings {
     /**
      * Returns the certificate of the client port. Members of a PD cluster call each other there.
      */
-    static Optional<OwnCertificate> clientCertificate(NodeConfig config) {
+    public static Optional<OwnCertificate> clientCertificate(NodeConfig config) {
         return clientPort(config)
                 .map(
                         files ->

@@ -55,6 +55,7 @@ class CertificateValidatorTest {
                     WRONG_HOST     | --name=a                  | 2 | 127.0.0.1, only for 127.0.0.9
                     NO_SERVER_AUTH | --name=a                  | 2 | usage serverAuth
                     NO_CLIENT_AUTH | --name=a                  | 2 | usage clientAuth
+                    NO_DIGITAL_SIGNATURE | --name=a            | 2 | usage digitalSignature
                     OTHER_CA       | --name=a                  | 2 | not signed by a trusted CA
                     EXPIRED        | --name=a                  | 2 | expired at
                     NOT_YET_VALID  | --name=a                  | 2 | is not valid before

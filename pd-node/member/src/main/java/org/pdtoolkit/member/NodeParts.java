@@ -163,7 +163,7 @@ final class NodeParts {
                 new SplittableRandom(environment.seed() ^ self),
                 LostDataGuard.writing(options.dataDir(), self, guard::onFatal),
                 timings,
-                new RoundTrips(timings.roundTrips()));
+                new RoundTrips());
     }
 
     private PeerCallbacks callbacks() {

@@ -31,6 +31,7 @@ import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.member.disk.RaftLog;
 import org.pdtoolkit.member.group.HistoryFormat;
 import org.pdtoolkit.member.loop.Environment;
+import org.pdtoolkit.member.loop.RoundTrips;
 import org.pdtoolkit.member.loop.StallDetector;
 import org.pdtoolkit.member.loop.Timings;
 import org.pdtoolkit.member.peer.ForeignPeer;
@@ -188,6 +189,10 @@ public final class NodeRuntime implements AutoCloseable {
     /** Adds a listener that runs when damaged storage makes this member leave the cluster. */
     public void onStorageDamage(Runnable listener) {
         damageListeners.add(listener);
+    }
+
+    public RoundTrips roundTrips() {
+        return parts.context.peers();
     }
 
     /** Returns the membership API. */

@@ -63,11 +63,7 @@ final class DryRunWiring implements Wiring {
                                 level ->
                                         run.report(
                                                 new Effect("log.level", Logging.level(), level))));
-        all.add(
-                new StoreEndpoints(
-                        bootstrap,
-                        new StoreQueries(run, cluster.stores(), clock::wallNanos),
-                        stores));
+        all.add(new StoreEndpoints(bootstrap, new StoreQueries(run, cluster.stores()), stores));
         all.add(new LimitEndpoints(bootstrap, stores));
         all.add(
                 new StoreMaintenanceEndpoints(

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.pdtoolkit.config.AuthToken;
 import org.pdtoolkit.config.NodeConfig;
-import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.etcdapi.grpc.EtcdAccess;
 import org.pdtoolkit.etcdapi.grpc.EtcdBackend;
 import org.pdtoolkit.etcdapi.grpc.EtcdServices;
@@ -101,13 +100,9 @@ final class EtcdWiring implements Wiring {
         PeerMetrics.register(
                 metrics,
                 runtime.peerTraffic(),
+                runtime.roundTrips(),
                 runtime.consensus().memberId(),
                 (long) config.tickMillis() * config.heartbeatTicks());
-        NodeAddresses.portTls(config)
-                .ifPresent(files -> NodeMetrics.registerCertificate(metrics, "client", files));
-        TlsSettings.peers(config)
-                .filter(files -> NodeAddresses.secure(config.peerUrls()))
-                .ifPresent(files -> NodeMetrics.registerCertificate(metrics, "peer", files));
     }
 
     /** Returns the limits of a port that serves only etcd clients. */

@@ -35,8 +35,9 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
     /** Builds the wiring. A new feature area needs a {@link Wiring} class and an entry here. */
     static NodeWiring of(NodeContext node, ReloadEndpoints.Reloader reloader) {
         EtcdWiring etcd = new EtcdWiring(node);
+        CertificateWiring certificates = new CertificateWiring(node);
         if (node.config().etcdOnly()) {
-            return new NodeWiring(List.of(etcd), Optional.empty());
+            return new NodeWiring(List.of(etcd, certificates), Optional.empty());
         }
         PlacementWiring placement = new PlacementWiring(node);
         HistoryWiring history = new HistoryWiring(node, placement.driver()::timestampState);
@@ -60,6 +61,7 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
                         new ReplicationWiring(node, placement, cluster),
                         new AccessWiring(node, placement, etcd.tokens()),
                         new ReloadWiring(reloader),
+                        certificates,
                         new MaintenanceWiring(placement, cluster, regions, etcd.checks()),
                         new KeyspaceWiring(node, placement, cluster),
                         new DiagnosticsWiring(node),

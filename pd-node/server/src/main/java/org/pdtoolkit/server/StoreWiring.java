@@ -67,7 +67,7 @@ final class StoreWiring implements Wiring {
         StoreDirectory stores = cluster.stores();
         StoreChanges changes = new StoreChanges(scheduling, stores);
         SystemClock clock = SystemClock.INSTANCE;
-        StoreQueries queries = new StoreQueries(scheduling, stores, clock::wallNanos);
+        StoreQueries queries = new StoreQueries(scheduling, stores);
         return List.of(
                 new StoreEndpoints(bootstrap, queries, changes),
                 new LimitEndpoints(bootstrap, changes),

@@ -191,8 +191,7 @@ class PdNodeTest {
                         "etcd_debugging_mvcc_compact_revision",
                         "etcd_server_is_learner",
                         "etcd_server_heartbeat_send_failures_total",
-                        "etcd_server_read_indexes_failed_total",
-                        "etcd_network_peer_round_trip_time_seconds_count")) {
+                        "etcd_server_read_indexes_failed_total")) {
             assertTrue(page.contains("\n" + name + " "), name);
         }
         for (String line : page.lines().filter(text -> text.startsWith("# TYPE ")).toList()) {

@@ -3,7 +3,8 @@
  * org.pdtoolkit.units.ByteSize}) in the notation of PD and etcd. {@link
  * org.pdtoolkit.units.PdRelease} parses PD's versions, and lists how its releases differ. {@link
  * org.pdtoolkit.units.NodeDefaults} has the defaults in which pd-node differs from them. {@link
- * org.pdtoolkit.units.DnsNames} compares host names as Go does.
+ * org.pdtoolkit.units.DnsNames} compares host names as Go does, and {@link
+ * org.pdtoolkit.units.CertificateChains} follows a certificate to its CA.
  *
  * <p>The package depends only on the JDK, so every module of pd-node may use it.
  */

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.command.cluster.AuditCommand;
+import org.pdtoolkit.ctl.command.cluster.CertsCommand;
 import org.pdtoolkit.ctl.command.context.ContextCommand;
 import org.pdtoolkit.ctl.command.debug.DebugCommand;
 import org.pdtoolkit.ctl.command.doctor.DoctorCommand;
@@ -29,6 +30,7 @@ final class ExtraCommands {
                     "table",
                     "events",
                     "audit",
+                    "certs",
                     "doctor",
                     "recover",
                     "migrate",
@@ -57,6 +59,7 @@ final class ExtraCommands {
         return switch (name) {
             case "events" -> EventsCommand.node();
             case "audit" -> AuditCommand.node();
+            case "certs" -> CertsCommand.node();
             case "wait" -> WaitCommand.node();
             case "snapshot" -> SnapshotCommand.node();
             case "debug" -> DebugCommand.node(new CommandRunner(), CommandTree::byPath);

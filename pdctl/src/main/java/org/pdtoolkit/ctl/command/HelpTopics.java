@@ -63,7 +63,7 @@ final class HelpTopics {
                 "diagnosis",
                 List.of("doctor", "explain", "events", "audit", "debug", "log", "ping"));
         groups.put("recovery", List.of("recover", "snapshot", "unsafe"));
-        groups.put("members", List.of("member", "migrate", "tiup"));
+        groups.put("members", List.of("member", "certs", "migrate", "tiup"));
         groups.put("data", List.of("table", "store", "region", "label", "keyspace", "key", "kv"));
         groups.put("balance", List.of("scheduler", "operator"));
         groups.put("time", List.of("tso", "min-resolved-ts", "service-gc-safepoint", "gc-state"));

@@ -6,16 +6,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.StoreProgress;
 import org.pdtoolkit.schedule.cluster.StoreScores;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.recovery.UnregisteredStores;
 import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.store.RefusedStores;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 import org.pdtoolkit.wire.metapb.Store;
@@ -30,16 +29,13 @@ import org.pdtoolkit.wire.metapb.StoreState;
  * <p>Thread-safe; no method blocks.
  */
 public final class StoreQueries {
-    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final PdScheduling cluster;
     private final StoreDirectory stores;
-    private final LongSupplier unixNanos;
 
-    public StoreQueries(PdScheduling cluster, StoreDirectory stores, LongSupplier unixNanos) {
+    public StoreQueries(PdScheduling cluster, StoreDirectory stores) {
         this.cluster = cluster;
         this.stores = stores;
-        this.unixNanos = unixNanos;
     }
 
     /**
@@ -100,17 +96,13 @@ public final class StoreQueries {
                 store.leaderOutPaused());
     }
 
-    private String stateName(Cluster state, Store store) {
+    private static String stateName(Cluster state, Store store) {
         if (store.getState() == StoreState.Up) {
-            long silentMillis =
-                    Math.min(
-                            (unixNanos.getAsLong() - store.getLastHeartbeat()) / NANOS_PER_MILLI,
-                            state.stores().get(store.getId()).silentMillis(state.now()));
-            if (silentMillis > state.settings().millis(Setting.MAX_STORE_DOWN_TIME)
-                    || state.stores().get(store.getId()).stillDown(state.settings(), state.now())) {
+            StoreAssessment assessment = state.assess(state.stores().get(store.getId()));
+            if (assessment.is(StoreAssessment.State.DOWN)) {
                 return "Down";
             }
-            if (silentMillis > org.pdtoolkit.schedule.store.Store.DISCONNECTED_MILLIS) {
+            if (assessment.is(StoreAssessment.State.SILENT)) {
                 return "Disconnected";
             }
         }

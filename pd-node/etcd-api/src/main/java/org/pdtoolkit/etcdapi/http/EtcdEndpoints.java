@@ -13,6 +13,7 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.observe.HealthChecks;
 import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.observe.MetricsPage;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
@@ -33,8 +34,6 @@ import org.pdtoolkit.wire.Version;
  */
 public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
     private static final int SCRAPES_MAX = 8;
-    private static final String METRICS_TYPE =
-            "text/plain; version=0.0.4; charset=utf-8; escaping=values";
 
     private final HealthChecks checks;
     private final MetricRegistry metrics;
@@ -138,7 +137,7 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
 
     private CompletionStage<HttpReply> metrics(HttpCall call, List<String> variables) {
         return background
-                .submit(() -> HttpReply.of(200, METRICS_TYPE, metrics.scrape()))
+                .submit(() -> MetricsPage.reply(call, metrics))
                 .exceptionally(EtcdEndpoints::unlessTooMany);
     }
 

@@ -14,10 +14,15 @@ import org.pdtoolkit.raft.MessageType;
  */
 public final class RoundTrips {
     private final Map<Long, Long> asked = new ConcurrentHashMap<>();
-    private final Timings.Timing times;
+    private volatile Listener listener = (peer, nanos) -> {};
 
-    public RoundTrips(Timings.Timing times) {
-        this.times = times;
+    /** Receives each round-trip time. Must not block. */
+    public interface Listener {
+        void onRoundTrip(long peer, long nanos);
+    }
+
+    public void reportTo(Listener receiver) {
+        listener = receiver;
     }
 
     void sent(Message message, long now) {
@@ -31,7 +36,7 @@ public final class RoundTrips {
                 message.type() == MessageType.HEARTBEAT_RESP && !FenceHeartbeats.matches(message);
         Long since = response ? asked.remove(message.from()) : null;
         if (since != null) {
-            times.record(now - since);
+            listener.onRoundTrip(message.from(), now - since);
         }
     }
 }

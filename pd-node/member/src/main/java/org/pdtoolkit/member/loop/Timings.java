@@ -4,11 +4,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 
 /**
- * Disk and peer latencies. The member reports them to listeners and keeps no histograms itself.
+ * Disk and read latencies. The member reports them to listeners and keeps no histograms itself.
  *
  * @param logWrites duration of Raft log appends, including the fsync
  * @param commits duration of commits to the key-value store, which are not synced
- * @param roundTrips the time from a heartbeat to its response
  * @param snapshots duration of syncing the store, which then serves as the Raft snapshot
  * @param slowReadIndexes counts read-index requests that got no response in time and were repeated
  * @param failedReads counts linearizable reads that timed out without a read index
@@ -16,18 +15,11 @@ import java.util.function.LongConsumer;
 public record Timings(
         Timing logWrites,
         Timing commits,
-        Timing roundTrips,
         Timing snapshots,
         LongAdder slowReadIndexes,
         LongAdder failedReads) {
     public Timings() {
-        this(
-                new Timing(),
-                new Timing(),
-                new Timing(),
-                new Timing(),
-                new LongAdder(),
-                new LongAdder());
+        this(new Timing(), new Timing(), new Timing(), new LongAdder(), new LongAdder());
     }
 
     /** Reports the durations of one kind of operation. Thread-safe. */

@@ -10,6 +10,8 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -70,6 +72,9 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     private final Consumer<ChannelHandlerContext> startGrpc;
     private Future<?> deadline;
 
+    /** Read at the start, because a closed channel no longer knows it. */
+    private SocketAddress remote;
+
     ProtocolSniffer(ConnectionSetup setup, Consumer<ChannelHandlerContext> startGrpc) {
         this.setup = setup;
         this.startGrpc = startGrpc;
@@ -77,6 +82,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
+        remote = ctx.channel().remoteAddress();
         setup.open().add(ctx.channel());
         if (setup.open().size() > setup.limits().connectionsMax()) {
             ctx.close();
@@ -157,8 +163,21 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     }
 
     @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
+        if (event instanceof SslHandshakeCompletionEvent handshake) {
+            SslHandler tls = ctx.pipeline().get(SslHandler.class);
+            if (!handshake.isSuccess()) {
+                setup.handshakes().onFailure(remote, handshake.cause());
+            } else if (tls != null) {
+                setup.handshakes().onSuccess(ctx.channel(), tls.engine().getSession());
+            }
+        }
+        super.userEventTriggered(ctx, event);
+    }
+
+    @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        setup.handshakes().onFailure(ctx.channel().remoteAddress(), cause);
+        setup.handshakes().onFailure(remote, cause);
         // After a failed handshake or a connection reset, no error can be sent to the client.
         ctx.close();
     }
@@ -170,6 +189,11 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
         TlsGate(SslContext tls, ConnectionSetup setup) {
             super(tls);
             this.setup = setup;
+        }
+
+        @Override
+        protected SslHandler newSslHandler(ChannelHandlerContext ctx, SslContext tls) {
+            return tls.newHandler(ctx.alloc(), HandshakeThreads.SHARED.forConnection());
         }
 
         @Override

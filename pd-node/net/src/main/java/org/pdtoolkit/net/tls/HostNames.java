@@ -39,11 +39,6 @@ final class HostNames {
         return false;
     }
 
-    /** Returns whether an entry of {@link #all} is a DNS name or an IP address. */
-    static boolean isHost(List<?> name) {
-        return name.get(0).equals(DNS_NAME) || name.get(0).equals(IP_ADDRESS);
-    }
-
     static Collection<List<?>> all(X509Certificate certificate) throws CertificateParsingException {
         Collection<List<?>> names = certificate.getSubjectAlternativeNames();
         return names == null ? List.of() : names;

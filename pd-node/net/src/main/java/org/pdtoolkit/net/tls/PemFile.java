@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pdtoolkit.units.CertificateChains;
 
 /**
  * A parsed PEM file, as written by OpenSSL, cfssl, TiUP or an editor. Surrounding text and
@@ -110,7 +111,10 @@ public record PemFile(String name, List<Block> blocks) {
             }
         } catch (GeneralSecurityException e) {
             throw new TlsFileException(
-                    name + " contains an invalid certificate: " + e.getMessage(), e);
+                    name
+                            + " contains an invalid certificate: "
+                            + CertificateChains.parsingProblem(e),
+                    e);
         }
         if (certificates.isEmpty()) {
             throw new TlsFileException(

@@ -1,38 +1,33 @@
 package org.pdtoolkit.net.tls;
 
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.units.CertificateChains;
 
 /**
  * Holds an SSL context and reloads it when its files change, so that a renewed certificate needs no
  * restart. The files are checked before a handshake, at most once a second.
  *
  * <p>A reload creates a new context, because the old one would resume cached sessions without
- * checking certificates. The old context stays in use while the files are being written or do not
- * match. Open connections are not affected.
+ * checking certificates. So does the expiry of a CA. The old context stays in use while the files
+ * are being written or do not match, and if others would reject the new certificate. Open
+ * connections are not affected.
  *
  * <p>Thread-safe. One thread reloads the files while the others continue with the old context.
  */
@@ -73,15 +68,20 @@ final class ReloadingSslContext {
     private final Sources sources;
     private final FileChangeDetector files;
     private final ReentrantLock reloadLock = new ReentrantLock();
-    private List<byte[]> contents;
+    private final Set<OwnCertificate> expectations = new CopyOnWriteArraySet<>();
+    private final PresentedCertificates clients = new PresentedCertificates(InstantSource.system());
 
-    /** The contents at the start, or at the last {@link #reload}. */
-    private List<byte[]> lastReloaded;
+    /** The contents that were last read, which may have been refused. */
+    private List<byte[]> onDisk;
 
-    private String lastError = "";
+    /** The files at the start, or at the last {@link #reload}. */
+    private TlsMaterial lastReloaded;
+
+    private List<X509Certificate> anchors;
+    private volatile String lastError = "";
     private volatile long lastCheckNanos;
+    private volatile TlsMaterial material;
     private volatile SSLContext context;
-    private volatile Instant expiry = Instant.MAX;
 
     /**
      * Loads the files.
@@ -91,9 +91,9 @@ final class ReloadingSslContext {
     ReloadingSslContext(Sources sources, Function<Path, byte[]> reader) {
         this.sources = sources;
         files = new FileChangeDetector(sources.files(), reader);
-        contents = files.contents();
-        lastReloaded = contents;
-        context = build(contents);
+        onDisk = files.contents();
+        use(new TlsMaterial(sources, onDisk));
+        lastReloaded = material;
         lastCheckNanos = System.nanoTime();
     }
 
@@ -123,31 +123,38 @@ final class ReloadingSslContext {
         return Optional.ofNullable(IN_USE.get(sources)).map(WeakReference::get);
     }
 
+    /** From now on, refuses files with which the port would no longer work. */
+    void expect(OwnCertificate own) {
+        expectations.add(own);
+    }
+
     /**
      * Loads the files now, even if they were just modified.
      *
-     * @param dryRun whether to only compare the files
+     * @param dryRun whether to only judge and compare the files
      * @return whether the files differ from those at the start or at the previous reload. A
      *     handshake may already have picked them up
-     * @throws TlsFileException if a file is invalid; the old context stays in use
+     * @throws TlsFileException if the files are refused; the old context stays in use
      */
     boolean reload(boolean dryRun) {
         reloadLock.lock();
         try {
-            List<byte[]> now = sources.files().stream().map(PemFile::bytes).toList();
-            boolean changed = !Arrays.deepEquals(now.toArray(), lastReloaded.toArray());
+            List<byte[]> now = read();
+            boolean changed = !lastReloaded.isOf(now);
+            TlsMaterial next = accept(now);
             if (!dryRun) {
-                if (!Arrays.deepEquals(now.toArray(), contents.toArray())) {
-                    context = build(now);
-                    contents = now;
-                    LOG.info("TLS certificates reloaded: files={}", sources.files());
-                }
-                lastReloaded = now;
+                onDisk = now;
+                replace(next);
+                lastReloaded = next;
             }
             return changed;
         } finally {
             reloadLock.unlock();
         }
+    }
+
+    private List<byte[]> read() {
+        return sources.files().stream().map(PemFile::bytes).toList();
     }
 
     SSLContext current() {
@@ -162,21 +169,34 @@ final class ReloadingSslContext {
         return context;
     }
 
-    /** Returns when the certificate in use, or one of its issuers, expires. */
-    Instant expiry() {
-        current();
-        return expiry;
+    /** Returns the files in use. */
+    TlsMaterial material() {
+        return material;
     }
 
+    /** Returns whether the last check has refused the files on the disk. */
+    boolean refusesFiles() {
+        return !lastError.isEmpty();
+    }
+
+    PresentedCertificates clients() {
+        return clients;
+    }
+
+    /** Reads the files, and returns why the port would not work after a restart with them. */
+    List<String> restartProblems(OwnCertificate own) {
+        try {
+            return own.regressions(material, parse(read()), Instant.now());
+        } catch (TlsFileException e) {
+            return List.of(e.getMessage());
+        }
+    }
+
+    /** Judges refused files again each time, because a certificate may have become valid. */
     private void poll() {
         try {
-            List<byte[]> now = files.readIfChanged().orElse(contents);
-            if (!Arrays.deepEquals(now.toArray(), contents.toArray())) {
-                contents = now;
-                context = build(now);
-                LOG.info("TLS certificates reloaded: files={}", sources.files());
-            }
-            lastError = "";
+            onDisk = files.readIfChanged().orElse(onDisk);
+            replace(accept(onDisk));
         } catch (TlsFileException e) {
             if (!lastError.equals(e.getMessage())) {
                 lastError = e.getMessage();
@@ -185,73 +205,57 @@ final class ReloadingSslContext {
                         lastError);
             }
         }
+        if (!material.anchors(Instant.now()).equals(anchors)) {
+            use(material);
+        }
     }
 
-    private SSLContext build(List<byte[]> contents) {
-        List<byte[]> rest = new ArrayList<>(contents);
-        KeyManager[] keys = null;
-        List<X509Certificate> chain = List.of();
-        List<X509Certificate> trusted = List.of();
-        if (sources.certificate().isPresent()) {
-            PemFile certificates = pem(sources.certificate(), rest.remove(0));
-            keys =
-                    new KeyManager[] {
-                        SingleKeyManager.of(certificates, pem(sources.key(), rest.remove(0)))
-                    };
-            chain = certificates.certificates();
+    private TlsMaterial parse(List<byte[]> contents) {
+        TlsMaterial inUse = material;
+        return inUse.isOf(contents) ? inUse : new TlsMaterial(sources, contents);
+    }
+
+    /** Parses the files, and throws if they are worse than the working ones in use. */
+    private TlsMaterial accept(List<byte[]> contents) {
+        if (material.isOf(contents)) {
+            return material;
         }
-        try {
-            TrustManager[] trust;
-            if (sources.trustsAnybody()) {
-                trust = InsecureTrustManagerFactory.INSTANCE.getTrustManagers();
-            } else if (sources.authority().isPresent()) {
-                trusted = pem(sources.authority(), rest.remove(0)).certificates();
-                KeyStore authorities = authorities(trusted);
-                trust =
-                        RuleCheckingTrustManager.of(
-                                trustManagers(authorities),
-                                sources.rules(),
-                                sources.rules().revoked().isPresent()
-                                        ? Revocations.in(
-                                                sources.rules().revoked().get(), rest.remove(0))
-                                        : Set.of());
-            } else {
-                // A null key store selects the system's CAs.
-                trust = RuleCheckingTrustManager.of(trustManagers(null), sources.rules(), Set.of());
+        TlsMaterial next = new TlsMaterial(sources, contents);
+        Instant now = Instant.now();
+        List<String> problems =
+                expectations.stream()
+                        .flatMap(own -> own.regressions(material, next, now).stream())
+                        .distinct()
+                        .toList();
+        if (!problems.isEmpty()
+                && CertificateChecks.validity(material.chain(), material.authorities(), now)
+                        .isEmpty()) {
+            throw new TlsFileException(String.join("; ", problems));
+        }
+        return next;
+    }
+
+    private void replace(TlsMaterial next) {
+        if (!next.equals(material)) {
+            use(next);
+            LOG.info("TLS certificates reloaded: files={}", sources.files());
+        }
+        lastError = "";
+    }
+
+    private void use(TlsMaterial next) {
+        List<X509Certificate> valid = next.anchors(Instant.now());
+        context = next.context(valid);
+        anchors = valid;
+        material = next;
+        for (X509Certificate authority : next.authorities()) {
+            if (!valid.contains(authority)) {
+                LOG.warn(
+                        "a CA has expired and is not trusted: subject=\"{}\" expired={} file={}",
+                        CertificateChains.subject(authority),
+                        CertificateChains.expiry(authority),
+                        sources.authority().orElseThrow());
             }
-            SSLContext made = SSLContext.getInstance("TLS");
-            made.init(keys, trust, null);
-            expiry = chain.isEmpty() ? Instant.MAX : CertificateChecks.expiry(chain, trusted);
-            return made;
-        } catch (GeneralSecurityException e) {
-            throw new TlsFileException(sources.files() + " cannot be used: " + e.getMessage(), e);
         }
-    }
-
-    private static PemFile pem(Optional<Path> file, byte[] content) {
-        return PemFile.of(file.orElseThrow().toString(), content);
-    }
-
-    private static KeyStore authorities(List<X509Certificate> authorities)
-            throws GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        try {
-            store.load(null, null);
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot create an empty key store", e);
-        }
-        int count = 0;
-        for (X509Certificate one : authorities) {
-            store.setCertificateEntry("authority-" + count++, one);
-        }
-        return store;
-    }
-
-    private static TrustManager[] trustManagers(KeyStore authorities)
-            throws GeneralSecurityException {
-        TrustManagerFactory factory =
-                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(authorities);
-        return factory.getTrustManagers();
     }
 }

@@ -5,15 +5,15 @@ import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.pdtoolkit.net.tls.CertificateChecks.Usage;
+import org.pdtoolkit.units.CertificateChains;
+import org.pdtoolkit.units.CertificateSummary;
 import org.pdtoolkit.units.DnsNames;
 
 /**
@@ -26,27 +26,47 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager java;
     private final TlsRules rules;
     private final Set<BigInteger> revoked;
+    private final List<X509Certificate> authorities;
 
-    private RuleCheckingTrustManager(
-            X509ExtendedTrustManager java, TlsRules rules, Set<BigInteger> revoked) {
-        this.java = java;
-        this.rules = rules;
-        this.revoked = revoked;
+    /** The refusal of a client that has a certificate of a trusted CA, but one that has expired. */
+    static final class ExpiredClientException extends CertificateException {
+        private static final long serialVersionUID = 1L;
+        private final transient List<X509Certificate> chain;
+
+        ExpiredClientException(String message, Throwable cause, List<X509Certificate> chain) {
+            super(message, cause);
+            this.chain = chain;
+        }
+
+        List<X509Certificate> chain() {
+            return chain;
+        }
     }
 
     /**
-     * Wraps the JDK's trust managers.
+     * Wraps the JDK's trust manager.
      *
      * @param revoked serial numbers of revoked client certificates
+     * @param authorities all of the CA file, including the expired CAs that {@code java} lacks;
+     *     empty for the system's CAs
      */
-    static TrustManager[] of(TrustManager[] managers, TlsRules rules, Set<BigInteger> revoked) {
-        return Arrays.stream(managers)
-                .map(
-                        one ->
-                                one instanceof X509ExtendedTrustManager x
-                                        ? new RuleCheckingTrustManager(x, rules, revoked)
-                                        : one)
-                .toArray(TrustManager[]::new);
+    RuleCheckingTrustManager(
+            X509ExtendedTrustManager java,
+            TlsRules rules,
+            Set<BigInteger> revoked,
+            List<X509Certificate> authorities) {
+        this.java = java;
+        this.rules = rules;
+        this.revoked = revoked;
+        this.authorities = authorities;
+    }
+
+    /** Without a trust anchor, the JDK would throw an unchecked exception. */
+    private X509ExtendedTrustManager jdk() throws CertificateException {
+        if (java.getAcceptedIssuers().length == 0) {
+            throw new CertificateException("all trusted CAs have expired");
+        }
+        return java;
     }
 
     /**
@@ -97,10 +117,10 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
         String host = engine.getPeerHost();
         try {
             if (DnsNames.isRejectedByJdk(host)) {
-                java.checkServerTrusted(chain, authType);
+                jdk().checkServerTrusted(chain, authType);
                 requireName(chain[0], host);
             } else {
-                java.checkServerTrusted(chain, authType, engine);
+                jdk().checkServerTrusted(chain, authType, engine);
             }
         } catch (CertificateException e) {
             throw explained(e, chain, Usage.SERVER, host);
@@ -117,10 +137,10 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
                         : null;
         try {
             if (DnsNames.isRejectedByJdk(host)) {
-                java.checkServerTrusted(chain, authType);
+                jdk().checkServerTrusted(chain, authType);
                 requireName(chain[0], host);
             } else {
-                java.checkServerTrusted(chain, authType, socket);
+                jdk().checkServerTrusted(chain, authType, socket);
             }
         } catch (CertificateException e) {
             throw explained(e, chain, Usage.SERVER, host);
@@ -136,19 +156,16 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
     private CertificateException explained(
             CertificateException rejection, X509Certificate[] chain, Usage usage, String host) {
         List<X509Certificate> all = List.of(chain);
-        List<X509Certificate> authorities = List.of(getAcceptedIssuers());
-        return CertificateChecks.issuer(all, authorities)
-                .or(
-                        () ->
-                                CertificateChecks.validity(
-                                        CertificateChecks.verifiedChain(all, authorities),
-                                        Instant.now()))
+        List<X509Certificate> issuers = List.of(getAcceptedIssuers());
+        return CertificateChecks.issuer(all, issuers)
+                .or(() -> CertificateChecks.validity(all, issuers, Instant.now()))
+                .or(() -> CertificateChecks.signature(chain[0]))
                 .or(() -> CertificateChecks.usage(chain[0], usage))
                 .or(() -> host == null ? Optional.empty() : CertificateChecks.host(chain[0], host))
                 .map(
                         problem ->
                                 "the certificate of "
-                                        + CertificateChecks.name(chain[0])
+                                        + CertificateChains.subject(chain[0])
                                         + " "
                                         + problem)
                 .map(message -> new CertificateException(message, rejection))
@@ -170,9 +187,16 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
         try {
-            java.checkClientTrusted(chain, authType, engine);
+            jdk().checkClientTrusted(chain, authType, engine);
         } catch (CertificateException e) {
-            throw explained(e, chain, Usage.CLIENT, null);
+            CertificateException refusal = explained(e, chain, Usage.CLIENT, null);
+            List<X509Certificate> all = List.of(chain);
+            if (CertificateChains.isSigned(all, authorities)
+                    && CertificateSummary.of(all, authorities).expires().isBefore(Instant.now())) {
+                requireClient(chain);
+                throw new ExpiredClientException(refusal.getMessage(), e, all);
+            }
+            throw refusal;
         }
         requireClient(chain);
     }
@@ -180,26 +204,29 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        java.checkClientTrusted(chain, authType, socket);
+        jdk().checkClientTrusted(chain, authType, socket);
         requireClient(chain);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType)
             throws CertificateException {
-        java.checkClientTrusted(chain, authType);
+        jdk().checkClientTrusted(chain, authType);
         requireClient(chain);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType)
             throws CertificateException {
-        java.checkServerTrusted(chain, authType);
+        jdk().checkServerTrusted(chain, authType);
         requireAllowed(chain[0]);
     }
 
+    /** Names the expired CAs too, so that their clients send a certificate and learn the cause. */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return java.getAcceptedIssuers();
+        return authorities.isEmpty()
+                ? java.getAcceptedIssuers()
+                : authorities.toArray(X509Certificate[]::new);
     }
 }

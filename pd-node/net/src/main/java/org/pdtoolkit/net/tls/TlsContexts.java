@@ -14,7 +14,6 @@ import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +37,7 @@ public final class TlsContexts {
 
     /**
      * Makes the contexts that use these files load them now, so that every later handshake sees the
-     * current files. Nothing is loaded if any of the files in use is invalid.
+     * current files. Nothing is loaded if any of the files in use is refused.
      *
      * @param dryRun whether to only validate and compare the files
      * @return whether a file has changed since the start or the previous reload
@@ -49,6 +48,7 @@ public final class TlsContexts {
             Optional<ReloadingSslContext> context = ReloadingSslContext.inUse(sources(files));
             if (context.isPresent()) {
                 check(files);
+                context.get().reload(true);
                 contexts.add(context.get());
             }
         }
@@ -77,9 +77,19 @@ public final class TlsContexts {
         return server(files, alpn(protocols));
     }
 
-    /** Returns a supplier of the time at which the certificate in use, or an issuer, expires. */
-    public static Supplier<Instant> expiry(TlsFiles files) {
-        return follow(files)::expiry;
+    /**
+     * Returns the certificate of the contexts that use these files. From now on, they keep it if
+     * others would reject its replacement.
+     */
+    public static CertificateInUse guard(TlsFiles files, OwnCertificate own) {
+        ReloadingSslContext context = follow(files);
+        context.expect(own);
+        return new CertificateInUse(context, own);
+    }
+
+    /** Returns the record of the clients of all ports that use these files. */
+    public static PresentedCertificates clients(TlsFiles files) {
+        return follow(files).clients();
     }
 
     /** Returns the server context for the peer port. */

@@ -16,6 +16,7 @@ public enum CertificateMistake {
     WRONG_HOST,
     NO_SERVER_AUTH,
     NO_CLIENT_AUTH,
+    NO_DIGITAL_SIGNATURE,
     OTHER_CA,
     EXPIRED,
     NOT_YET_VALID,
@@ -55,6 +56,9 @@ public enum CertificateMistake {
         }
         if (this != NO_CLIENT_AUTH) {
             builder.addExtendedKeyUsageClientAuth();
+        }
+        if (this == NO_DIGITAL_SIGNATURE) {
+            builder.setKeyUsage(true, CertificateBuilder.KeyUsage.keyAgreement);
         }
         // The other CA has the same name, so only the signature tells them apart.
         X509Bundle node = builder.buildIssuedBy(this == OTHER_CA ? authority() : authority);

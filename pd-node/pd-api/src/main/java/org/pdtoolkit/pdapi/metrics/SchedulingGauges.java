@@ -39,7 +39,6 @@ final class SchedulingGauges {
                     Setting.MAX_PENDING_PEER_COUNT,
                     Setting.MAX_SNAPSHOT_COUNT,
                     Setting.MAX_MERGE_REGION_SIZE,
-                    Setting.MAX_MERGE_REGION_KEYS,
                     Setting.HIGH_SPACE_RATIO,
                     Setting.LOW_SPACE_RATIO,
                     Setting.TOLERANT_SIZE_RATIO,
@@ -91,6 +90,10 @@ final class SchedulingGauges {
             String path = setting.path();
             put("pd_config_status", path.substring(path.indexOf('.') + 1), number);
         }
+        put(
+                "pd_config_status",
+                "max-merge-region-keys",
+                (double) RegionSizes.maxMergeKeys(settings));
         // Export this setting separately, because PD labels it "enable-makeup-replica", which
         // differs from the setting's name.
         boolean repairs = settings.enabled(Setting.ENABLE_MAKE_UP_REPLICA);

@@ -18,6 +18,7 @@ import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.schedule.store.StoreLimits.Change;
 import org.pdtoolkit.schedule.store.StoreStats;
@@ -120,15 +121,13 @@ final class StoreGauges {
     }
 
     private String health(Store store) {
-        long silent = store.silentMillis(cluster.now());
-        if (silent >= cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME)) {
+        StoreAssessment assessment = cluster.assess(store);
+        if (assessment.is(State.DOWN)) {
             return "down";
-        } else if (silent > Store.UNHEALTHY_MILLIS) {
-            return "unhealth";
-        } else if (store.silent(cluster.now())) {
-            return "disconnected";
+        } else if (assessment.is(State.SILENT)) {
+            return assessment.silentMillis() > Store.UNHEALTHY_MILLIS ? "unhealth" : "disconnected";
         }
-        return cluster.assess(store).is(State.SLOW) ? "slow" : "up";
+        return assessment.is(State.SLOW) ? "slow" : "up";
     }
 
     private void status(Store store, String type, double value) {
@@ -191,7 +190,7 @@ final class StoreGauges {
             Map<String, String> labels =
                     Map.of(
                             "address",
-                            "",
+                            store.info().address(),
                             "store",
                             Long.toUnsignedString(store.id()),
                             "action",

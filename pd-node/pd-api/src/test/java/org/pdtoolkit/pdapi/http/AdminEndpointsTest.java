@@ -79,11 +79,7 @@ class AdminEndpointsTest {
                 Region.builder(117).peers(peers).leader(leader).reported(true).build());
         StoreDirectory stores = new StoreDirectory(cluster);
         StoreChanges changes = new StoreChanges(cluster, stores);
-        new StoreEndpoints(
-                        placement,
-                        new StoreQueries(cluster, stores, () -> NOW * 1_000_000),
-                        changes)
-                .addTo(router);
+        new StoreEndpoints(placement, new StoreQueries(cluster, stores), changes).addTo(router);
         new RuleEndpoints(placement, new RuleRequests(cluster, () -> NOW), Runnable::run)
                 .addTo(router);
         new LabelEndpoints(placement, cluster, new LabelRequests(cluster), () -> NOW, Runnable::run)

@@ -142,7 +142,7 @@ class ToolsEndpointsTest {
     @Test
     void requestsAreTimed() {
         answer("GET v1/service-middleware/config", "");
-        String count = "pd_service_audit_handling_seconds_count{service=\"%s\",method=\"HTTP\"} 1";
+        String count = "pd_service_audit_handling_seconds_count{service=\"%s\",method=\"HTTP\",";
         assertTrue(
                 metrics.scrape().contains(count.formatted("GetServiceMiddlewareConfig")),
                 metrics::scrape);

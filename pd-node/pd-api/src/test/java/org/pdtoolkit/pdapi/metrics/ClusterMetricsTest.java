@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +96,7 @@ class ClusterMetricsTest {
             pd_regions_label_level{type="none"} | 1
             pd_config_status{type="leader-schedule-limit"} | 4
             pd_config_status{type="enable-makeup-replica"} | 1
+            pd_config_status{type="max-merge-region-keys"} | 540000
             pd_config_status{type="region-max-size"} | 144
             pd_cluster_store_limit{store="1",type="add-peer"} | 15
             pd_scheduler_status{kind="balance-region-scheduler",type="allow"} | 1
@@ -105,6 +107,19 @@ class ClusterMetricsTest {
             """)
     void dashboardsFindTheStateOfTheCluster(String metric, double value) {
         assertEquals(value, scrape().get(metric));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0, down", "true, 21, down", "false, 0, up", "false, 21, disconnected"})
+    void aNewLeaderCountsAStoreAsTheApiDoes(boolean wasDown, int seconds, String state) {
+        Store store = new Store(StoreInfo.of(4, "tikv4", Map.of()));
+        store.inherit(cluster.now());
+        store.restoreLastHeartbeat(cluster.now() - TimeUnit.HOURS.toMillis(1));
+        store.recordedDown(wasDown);
+        cluster.stores().put(store);
+        cluster.now(cluster.now() + seconds * 1_000L);
+        String series = "pd_cluster_status{engine=\"tikv\",store=\"4\",type=\"store_%s_count\"}";
+        assertEquals(1, scrape().get(series.formatted(state)));
     }
 
     @Test

@@ -1,16 +1,12 @@
 package org.pdtoolkit.server.observe;
 
-import java.time.Instant;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.pdtoolkit.kv.Maintenance;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.member.loop.Timings;
 import org.pdtoolkit.net.observe.Histogram;
 import org.pdtoolkit.net.observe.MetricRegistry;
-import org.pdtoolkit.net.tls.TlsContexts;
-import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.placement.PdLeadership;
 
 /**
@@ -183,7 +179,7 @@ public final class NodeMetrics {
                         () -> store.counts().leasesRevoked());
     }
 
-    /** Registers the disk, peer and read-index latencies, under etcd's names. */
+    /** Registers the disk and read-index latencies, under etcd's names. */
     public static void registerTimings(MetricRegistry metrics, Timings timings) {
         metrics.histogram(
                         "etcd_disk_wal_fsync_duration_seconds",
@@ -198,10 +194,6 @@ public final class NodeMetrics {
                         "etcd_debugging_snap_save_total_duration_seconds",
                         "Duration of syncing the store before the Raft log is compacted.",
                         histogram(timings.snapshots()))
-                .histogram(
-                        "etcd_network_peer_round_trip_time_seconds",
-                        "Round-trip time of heartbeats to other members.",
-                        histogram(timings.roundTrips()))
                 .counter(
                         "etcd_server_slow_read_indexes_total",
                         "Number of read-index requests without a response in half an"
@@ -217,16 +209,6 @@ public final class NodeMetrics {
         Histogram times = new Histogram();
         timing.reportTo(times::record);
         return times;
-    }
-
-    /** Registers the expiry of the certificate that a port uses. */
-    public static void registerCertificate(MetricRegistry metrics, String port, TlsFiles files) {
-        Supplier<Instant> expiry = TlsContexts.expiry(files);
-        metrics.gauge(
-                "pd_tls_certificate_expiry_timestamp_seconds",
-                "Unix time at which the certificate of a TLS port, or one of its issuers, expires.",
-                Map.of("port", port),
-                () -> (double) expiry.get().getEpochSecond());
     }
 
     private static double members(Consensus consensus) {

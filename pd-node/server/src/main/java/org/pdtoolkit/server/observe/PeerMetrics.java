@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.pdtoolkit.member.loop.RoundTrips;
 import org.pdtoolkit.member.peer.PeerTraffic;
 import org.pdtoolkit.member.peer.PeerTraffic.Count;
 import org.pdtoolkit.net.observe.Histogram;
@@ -75,6 +76,7 @@ public final class PeerMetrics implements PeerTraffic.Listener {
     private final LongAdder lateHeartbeats = new LongAdder();
     private final Histograms sends = new Histograms(PeerMetrics::snapshotTimes, TO);
     private final Histograms receives = new Histograms(PeerMetrics::snapshotTimes, FROM);
+    private final Histograms roundTrips = new Histograms(Histogram::new, TO);
 
     /** The peers that have histograms. */
     private final Set<Long> measured = new HashSet<>();
@@ -89,9 +91,14 @@ public final class PeerMetrics implements PeerTraffic.Listener {
 
     /** Registers the metrics. */
     public static void register(
-            MetricRegistry metrics, PeerTraffic traffic, long memberId, long heartbeatMillis) {
+            MetricRegistry metrics,
+            PeerTraffic traffic,
+            RoundTrips trips,
+            long memberId,
+            long heartbeatMillis) {
         PeerMetrics own = new PeerMetrics(traffic, memberId, heartbeatMillis);
         traffic.reportTo(own);
+        trips.reportTo((peer, nanos) -> own.histogram(own.roundTrips, peer).record(nanos));
         metrics.beforeScrape(own::sample);
         COUNTERS.forEach(
                 family ->
@@ -108,6 +115,10 @@ public final class PeerMetrics implements PeerTraffic.Listener {
                         PREFIX + "snapshot_receive_total_duration_seconds",
                         "Duration of receiving and storing a snapshot from a peer.",
                         own.receives)
+                .histograms(
+                        PREFIX + "peer_round_trip_time_seconds",
+                        "Round-trip time of the heartbeats to a peer, which only a leader sends.",
+                        own.roundTrips)
                 .counter(
                         "etcd_server_heartbeat_send_failures_total",
                         "Number of Raft heartbeats sent more than two intervals after"
@@ -137,11 +148,13 @@ public final class PeerMetrics implements PeerTraffic.Listener {
                     // Start at zero, so that a rate includes the first snapshot.
                     histogram(sends, id);
                     histogram(receives, id);
+                    histogram(roundTrips, id);
                 });
         measured.removeAll(peers.keySet());
         for (long removed : measured) {
             sends.remove(Long.toHexString(removed));
             receives.remove(Long.toHexString(removed));
+            roundTrips.remove(Long.toHexString(removed));
         }
         measured.clear();
         measured.addAll(peers.keySet());

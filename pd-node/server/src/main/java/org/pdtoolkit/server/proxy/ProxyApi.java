@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.pdtoolkit.net.observe.MetricRegistry;
+import org.pdtoolkit.net.observe.MetricsPage;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.HttpReply;
@@ -18,8 +19,6 @@ import org.pdtoolkit.net.port.HttpReply;
  * <p>Thread-safe and non-blocking.
  */
 final class ProxyApi implements HttpHandler {
-    private static final String METRICS_TYPE =
-            "text/plain; version=0.0.4; charset=utf-8; escaping=values";
 
     private final Endpoints endpoints;
     private final HttpForwarder forwarder;
@@ -48,7 +47,7 @@ final class ProxyApi implements HttpHandler {
         }
         if (get && call.rawPath().equals("/metrics")) {
             return CompletableFuture.supplyAsync(
-                    () -> HttpReply.of(200, METRICS_TYPE, metrics.scrape()), background);
+                    () -> MetricsPage.reply(call, metrics), background);
         }
         if (!call.target().startsWith("/")) {
             return CompletableFuture.completedFuture(ProxyReplies.badRequest());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,9 +116,7 @@ class RecordedResponsesTest {
                             new ConfigEndpoints(placement, config, standard, standard, items),
                             new LogEndpoints(placement, items),
                             new StoreEndpoints(
-                                    placement,
-                                    new StoreQueries(cluster, stores, () -> NOW),
-                                    changes),
+                                    placement, new StoreQueries(cluster, stores), changes),
                             new LimitEndpoints(placement, changes),
                             new RuleEndpoints(
                                     placement, new RuleRequests(cluster, () -> NOW), Runnable::run),

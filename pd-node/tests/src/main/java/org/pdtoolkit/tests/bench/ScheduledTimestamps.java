@@ -4,12 +4,14 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
+import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
@@ -36,8 +38,14 @@ final class ScheduledTimestamps implements StreamObserver<TsoResponse> {
     /** Returns the latency of each request in milliseconds, measured on a connection of its own. */
     static List<Double> measure(String url, RequestHeader header, int seconds)
             throws InterruptedException, ExecutionException, TimeoutException {
+        return measure(url, Optional.empty(), header, seconds);
+    }
+
+    static List<Double> measure(
+            String url, Optional<TlsFiles> tls, RequestHeader header, int seconds)
+            throws InterruptedException, ExecutionException, TimeoutException {
         ScheduledTimestamps run = new ScheduledTimestamps(seconds * PER_SECOND);
-        try (PdEndpoints own = new PdEndpoints(List.of(url))) {
+        try (PdEndpoints own = new PdEndpoints(List.of(url), tls)) {
             own.awaitMembers(url);
             StreamObserver<TsoRequest> stream = PDGrpc.newStub(own.channel(url)).tso(run);
             TsoRequest request = TsoRequest.newBuilder().setHeader(header).setCount(1).build();

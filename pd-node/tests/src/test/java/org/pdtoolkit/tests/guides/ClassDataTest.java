@@ -73,7 +73,7 @@ class ClassDataTest {
         GuideHost.Result result = train(recording + "exec sleep 600", 1);
         assertEquals(0, result.exitCode(), result.output());
         assertTrue(
-                result.output().contains("timed out after 1 s waiting for the first leader"),
+                result.output().contains("timed out after 1 s waiting for the certificates"),
                 result.output());
         for (String list : List.of("lists/pd-node.classes", "lists/pdctl.classes")) {
             assertEquals("java/lang/Object\n", Files.readString(home.resolve(list)));

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -198,7 +197,7 @@ abstract class DoctorFaults {
 
     @Test
     void aMemberThatNeverStarted() {
-        changeMembers("add pd4 " + lab.url(4).replace("2379", "2380") + " --learner");
+        changeMembers("add pd4 " + lab.peerUrl(4) + " --learner");
         doctor.follow(doctor.find("members warning", "never started"));
     }
 
@@ -263,26 +262,8 @@ abstract class DoctorFaults {
     @Test
     @Order(Integer.MAX_VALUE - 1)
     void aLeftoverLearner() {
-        String peerUrl = lab.url(4).replace("2379", "2380");
-        String peers =
-                Stream.of(1, 2, 3, 4)
-                        .map(n -> "pd" + n + "=" + lab.url(n).replace("2379", "2380"))
-                        .collect(Collectors.joining(","));
-        changeMembers("add pd4 " + peerUrl + " --learner");
-        lab.host()
-                .write(
-                        "/etc/pd-node/pd4.toml",
-                        """
-                name = "pd4"
-                data-dir = "/var/lib/pd-node/pd4"
-                client-urls = "%s"
-                peer-urls = "%s"
-                initial-cluster = "%s"
-                initial-cluster-state = "existing"
-                """
-                                        .formatted(lab.url(4), peerUrl, peers)
-                                + lab.settings().replace("NAME", "pd4"));
-        lab.host().run("systemctl start pd-node@pd4");
+        changeMembers("add pd4 " + lab.peerUrl(4) + " --learner");
+        lab.startFourthMember();
         doctor.follow(doctor.find("members warning", "pd4 is a learner"));
         doctor.awaitHealthy();
         changeMembers("delete name pd4");

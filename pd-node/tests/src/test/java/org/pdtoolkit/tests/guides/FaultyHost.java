@@ -20,9 +20,12 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.process.HostFaultWeaver;
 import org.pdtoolkit.tests.process.HostFaults;
 import org.pdtoolkit.tests.process.NodeProcess;
@@ -88,12 +91,14 @@ final class FaultyHost implements AutoCloseable {
                 """
                 #!/usr/bin/env bash
                 [[ $* =~ (pd[0-9])\\.toml ]] && files=$GUIDE_HOST/run/${BASH_REMATCH[1]}
-                exec '%s' "-D%s=${files:-}.clock" "-D%s=${files:-}.disk" %s "$@"
+                exec '%s' "-D%s=${files:-}.clock" "-D%s=${files:-}.disk" \
+                  "-D%s=${files:-}.faults" %s "$@"
                 """
                         .formatted(
                                 String.join("' '", words),
                                 HostFaults.CLOCK_FILE,
                                 HostFaults.DISK_FILE,
+                                HostFaults.FAULTS_FILE,
                                 plain.get(plain.size() - 1)));
         // The members poll the files every 10 ms.
         host.install(
@@ -191,6 +196,44 @@ final class FaultyHost implements AutoCloseable {
     /** Sets the free space on a member's disk; 0 ends the fault. */
     void setFreeBytes(String member, long bytes) throws IOException {
         replace(directory.resolve("run/" + member + ".disk"), Long.toString(bytes));
+    }
+
+    /** Gives a member exactly these faults. */
+    void setFaults(String member, HostFaults.Fault... faults) throws IOException {
+        replace(directory.resolve("run/" + member + ".faults"), List.of(faults).toString());
+    }
+
+    /** Returns the files of a certificate that {@link #issue} has written. */
+    TlsFiles files(String name) {
+        return new TlsFiles(
+                host.path("/etc/pd-node/" + name + ".crt"),
+                host.path("/etc/pd-node/" + name + ".key"),
+                Optional.of(host.path("/etc/pd-node/ca.crt")));
+    }
+
+    /** Starts a fourth member, which has been added as a learner. */
+    void startFourthMember() {
+        String peers =
+                Stream.of(1, 2, 3, 4)
+                        .map(n -> "pd" + n + "=" + peerUrl(n))
+                        .collect(Collectors.joining(","));
+        host.write(
+                "/etc/pd-node/pd4.toml",
+                """
+                name = "pd4"
+                data-dir = "/var/lib/pd-node/pd4"
+                client-urls = "%s"
+                peer-urls = "%s"
+                initial-cluster = "%s"
+                initial-cluster-state = "existing"
+                """
+                                .formatted(url(4), peerUrl(4), peers)
+                        + settings().replace("NAME", "pd4"));
+        host.run("systemctl start pd-node@pd4");
+    }
+
+    String peerUrl(int member) {
+        return url(member).replace("2379", "2380");
     }
 
     /** Starts or ends a fault of a simulated store: slow, full or stopped. */

@@ -79,9 +79,11 @@ public final class GuideHost implements AutoCloseable {
         this.directory = directory;
         folders.put("/etc/pd-node", directory.resolve("etc"));
         folders.put("/var/lib/pd-node", directory.resolve("data"));
+        folders.put("/etc/tikv/tls", directory.resolve("tikv-tls"));
         folders.put("/var/backups", directory.resolve("backups"));
         try {
-            for (String name : List.of("etc", "data", "backups", "bin", "run", "home")) {
+            for (String name :
+                    List.of("etc", "tikv-tls", "data", "backups", "bin", "run", "home")) {
                 Files.createDirectories(directory.resolve(name));
             }
             Files.write(

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.tls.PemFile;
 
-/** Runs tls.md: three members with mutual TLS, from the first certificate to a renewal. */
+/** Runs tls.md: three members with mutual TLS, from the first certificate to a new CA. */
 @Tag("release")
 class TlsGuideTest {
     @TempDir Path directory;
@@ -39,6 +39,8 @@ class TlsGuideTest {
             assertTrue(guide.run("Connect").contains("pd3"));
             assertTrue(guide.run("Add certificates").contains("ca-path"));
 
+            assertTrue(guide.run("See all certificates").contains("CN=pd3"));
+
             String before = expiry(host);
             assertTrue(guide.run("Renew").contains("prometheus"));
             assertFalse(before.equals(expiry(host)), "the renewed certificate expires later");
@@ -49,6 +51,12 @@ class TlsGuideTest {
                     grep -Fx 'pd_tls_certificate_expiry_timestamp_seconds{port="peer"} %s' metrics
                     """
                             .formatted(expiry(host)));
+            host.run("cmp tls/tidb1.pem /etc/tikv/tls/tidb1.pem");
+
+            guide.run("Replace the CA");
+            host.await("test $(pdctl certs --jq '[.certificates[].issuer] | unique | length') = 1");
+            String old = "pdctl ping --cert tls/admin.pem --key tls/admin-key.pem";
+            assertTrue(host.attempt(old).output().contains("not signed by the cluster's CA"));
             guide.assertAllRan();
         }
     }

@@ -54,6 +54,8 @@ class MetricsProcessTest {
                     "pd_gc_lag_seconds",
                     "pd_internal_errors_total",
                     "pd_tls_certificate_expiry_timestamp_seconds",
+                    "pd_tls_client_certificate_expiry_timestamp_seconds",
+                    "pd_tls_files_refused",
                     "resource_manager_resource_unit_active_request_unit_sum");
 
     /** promtool's remarks on names that are PD's and must stay. */
@@ -157,6 +159,7 @@ class MetricsProcessTest {
             for (String name :
                     List.of(
                             "peer_sent_bytes_total",
+                            "peer_round_trip_time_seconds_count",
                             "snapshot_send_success",
                             "snapshot_send_total_duration_seconds_sum")) {
                 await(0, "etcd_network_" + name + to, sum -> sum > 0);
@@ -263,10 +266,10 @@ class MetricsProcessTest {
                                 .forEach(found -> unmatched.add(found.group())));
         String page = Files.readString(Path.of("../docs/METRICS.md"));
         ABSENT.forEach(name -> assertTrue(page.contains("`" + name + "`"), name));
-        // Prometheus itself adds "up".
+        // Prometheus itself adds "up" and "ALERTS".
         unmatched.removeIf(
                 selector ->
-                        selector.startsWith("up{")
+                        selector.matches("(up|ALERTS)\\{.*")
                                 || ABSENT.contains(selector.substring(0, selector.indexOf('{'))));
         Await.value(
                 "a series for each selector",

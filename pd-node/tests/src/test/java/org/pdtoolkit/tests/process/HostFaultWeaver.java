@@ -12,7 +12,7 @@ import net.bytebuddy.asm.Advice;
 import net.bytebuddy.dynamic.ClassFileLocator;
 import net.bytebuddy.pool.TypePool;
 
-/** Inserts calls to {@link HostFaults} where the server reads its clock and its free disk space. */
+/** Inserts calls to {@link HostFaults} into the server. */
 public final class HostFaultWeaver {
     private HostFaultWeaver() {}
 
@@ -22,6 +22,13 @@ public final class HostFaultWeaver {
         weave(classes, "org.pdtoolkit.server.SystemClock", "wallMillis", ShiftMillis.class);
         weave(classes, "org.pdtoolkit.net.port.HttpDate", "of", ShiftDate.class);
         weave(classes, "org.pdtoolkit.server.observe.DataDirMetrics", "available", Fill.class);
+        weave(classes, "org.pdtoolkit.storage.file.FileLogStore", "append", SlowDisk.class);
+        weave(
+                classes,
+                "org.pdtoolkit.placement.cluster.HeartbeatQueue",
+                "resumeProducers",
+                SlowRegions.class);
+        weave(classes, "org.pdtoolkit.pdapi.http.ClusterEndpoints", "version", Bug.class);
         return WovenJar.flags(classes, HostFaults.class);
     }
 
@@ -55,6 +62,27 @@ public final class HostFaultWeaver {
         @Advice.OnMethodExit
         static void exit(@Advice.Return(readOnly = false) long bytes) {
             bytes = HostFaults.freeBytes(bytes);
+        }
+    }
+
+    private static final class SlowDisk {
+        @Advice.OnMethodEnter
+        static void enter() {
+            HostFaults.delayIf("SLOW_DISK");
+        }
+    }
+
+    private static final class SlowRegions {
+        @Advice.OnMethodEnter
+        static void enter() {
+            HostFaults.delayIf("SLOW_REGIONS");
+        }
+    }
+
+    private static final class Bug {
+        @Advice.OnMethodEnter
+        static void enter() {
+            HostFaults.failIfBuggy();
         }
     }
 }

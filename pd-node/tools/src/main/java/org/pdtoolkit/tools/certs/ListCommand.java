@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.pdtoolkit.net.tls.CertificateChecks;
+import org.pdtoolkit.units.CertificateChains;
 import picocli.CommandLine.Command;
 
 /** Implements {@code certs list}. */
@@ -32,7 +32,7 @@ final class ListCommand extends DirectoryCommand {
                             name,
                             expiry(certificate),
                             left.isNegative() ? "expired" : left.toDays(),
-                            String.join(",", CertificateChecks.hosts(certificate))));
+                            String.join(",", CertificateChains.hosts(certificate))));
         }
         rows.forEach(row -> out.println(row.stripTrailing()));
     }

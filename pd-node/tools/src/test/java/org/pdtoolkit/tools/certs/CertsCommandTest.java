@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.net.tls.CertificateChecks;
 import org.pdtoolkit.net.tls.PemFile;
+import org.pdtoolkit.units.CertificateChains;
 
 /** Tests {@code pd-node certs}, with OpenSSL as an independent verifier. */
 class CertsCommandTest {
@@ -161,7 +161,7 @@ class CertsCommandTest {
         assertEquals(before.get("pd1-key.pem"), files().get("pd1-key.pem"));
         assertEquals(old.getPublicKey(), certificate("pd1").getPublicKey());
         assertNotEquals(old.getSerialNumber(), certificate("pd1").getSerialNumber());
-        assertEquals(CertificateChecks.hosts(old), CertificateChecks.hosts(certificate("pd1")));
+        assertEquals(CertificateChains.hosts(old), CertificateChains.hosts(certificate("pd1")));
         assertTrue(verifies("-purpose sslclient pd1.pem admin.pem"));
         Files.writeString(dir.resolve("ca.pem"), before.get("ca.pem"));
         assertTrue(verifies("-purpose sslserver pd1.pem"));

@@ -1,37 +1,30 @@
 package org.pdtoolkit.ctl.client;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import org.pdtoolkit.units.CertificateSummary;
 
-/** Reads the validity of the certificates in pdctl's own PEM files. */
+/** Reads pdctl's own PEM files. The methods throw {@link CtlException} if one is invalid. */
 public final class CertificateFiles {
     private CertificateFiles() {}
 
-    /**
-     * Returns the expiry of each certificate in a file.
-     *
-     * @throws CtlException if the file cannot be read
-     */
-    public static List<Instant> expiries(String file) {
-        try {
-            return new PemText(CredentialFiles.read(Path.of(file)))
-                    .certificates().stream()
-                            .map(
-                                    certificate ->
-                                            ((X509Certificate) certificate)
-                                                    .getNotAfter()
-                                                    .toInstant())
-                            .toList();
-        } catch (IOException | CertificateException | IllegalArgumentException e) {
-            throw new CtlException(
-                    ExitCode.USAGE,
-                    "cannot read the certificates in " + file,
-                    "check that the file is readable and in PEM format",
-                    e);
-        }
+    /** Returns the certificate of {@code --cert}, if there is one. */
+    public static Optional<CertificateSummary> own(Connection connection) {
+        return Optional.of(connection.cert())
+                .filter(file -> !file.isEmpty())
+                .map(
+                        file ->
+                                CertificateSummary.of(
+                                        TlsFiles.certificates("--cert", Path.of(file)),
+                                        authorities(connection)));
+    }
+
+    /** Returns the certificates of {@code --cacert}. */
+    public static List<X509Certificate> authorities(Connection connection) {
+        return connection.cacert().isEmpty()
+                ? List.of()
+                : TlsFiles.certificates("--cacert", Path.of(connection.cacert()));
     }
 }

@@ -3,14 +3,14 @@ package org.pdtoolkit.ctl.client;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
-import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
+import org.pdtoolkit.units.CertificateSummary;
 
 /**
  * The clock offset and certificate expiry of a member, measured with one ping.
@@ -19,12 +19,21 @@ import javax.net.ssl.SSLSocket;
  * @param errorMillis the largest possible error of the offset: the HTTP Date header has whole
  *     seconds, and the member may have written it at any time during the round trip; negative if
  *     the response had no date
- * @param certificateExpiry the earliest expiry in the member's certificate chain; {@code null}
- *     without TLS
+ * @param certificateExpiry the earliest expiry of the member's certificate and its issuers; {@code
+ *     null} without TLS
+ * @param certificate {@code null} without TLS, and in a bundle
  */
-public record Probe(long offsetMillis, long errorMillis, Instant certificateExpiry) {
+public record Probe(
+        long offsetMillis,
+        long errorMillis,
+        Instant certificateExpiry,
+        CertificateSummary certificate) {
     private static final Request PING = new Request("ping", "GET", "/pd/api/v1/ping", null);
     private static final long HALF_SECOND = 500;
+
+    public Probe(long offsetMillis, long errorMillis, Instant certificateExpiry) {
+        this(offsetMillis, errorMillis, certificateExpiry, null);
+    }
 
     /**
      * Probes a member. Any HTTP response counts, also an error, unless a proxy may have sent it.
@@ -65,7 +74,7 @@ public record Probe(long offsetMillis, long errorMillis, Instant certificateExpi
         long deadline = System.nanoTime() + nanosMax;
         Dialer.Link link = new Dialer(connection).openHttp(endpoint, deadline);
         try (Socket socket = link.socket()) {
-            return ping(link, socket, deadline);
+            return ping(link, certificate(socket, connection), deadline);
         }
     }
 
@@ -79,11 +88,9 @@ public record Probe(long offsetMillis, long errorMillis, Instant certificateExpi
         return new HttpResponseStream(link.socket(), deadline);
     }
 
-    private static Probe ping(Dialer.Link link, Socket socket, long deadline) throws IOException {
-        Instant expiry =
-                socket instanceof SSLSocket tls
-                        ? earliest(List.of(tls.getSession().getPeerCertificates()))
-                        : null;
+    private static Probe ping(Dialer.Link link, CertificateSummary certificate, long deadline)
+            throws IOException {
+        Instant expiry = certificate == null ? null : certificate.expires();
         long sent = System.currentTimeMillis();
         HttpResponseStream response = send(link, deadline);
         ProxyServer proxy = link.proxy();
@@ -97,20 +104,21 @@ public record Probe(long offsetMillis, long errorMillis, Instant certificateExpi
             Instant time =
                     ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
             long offset = time.toEpochMilli() + HALF_SECOND - (sent + halfTrip);
-            return new Probe(offset, HALF_SECOND + halfTrip, expiry);
+            return new Probe(offset, HALF_SECOND + halfTrip, expiry, certificate);
         } catch (DateTimeParseException e) {
-            return new Probe(0, -1, expiry);
+            return new Probe(0, -1, expiry, certificate);
         }
     }
 
-    private static Instant earliest(List<? extends Certificate> chain) {
-        Instant earliest = Instant.MAX;
-        for (Certificate certificate : chain) {
-            if (certificate instanceof X509Certificate x509) {
-                Instant end = x509.getNotAfter().toInstant();
-                earliest = end.isBefore(earliest) ? end : earliest;
-            }
+    private static CertificateSummary certificate(Socket socket, Connection connection)
+            throws IOException {
+        if (!(socket instanceof SSLSocket tls)) {
+            return null;
         }
-        return earliest;
+        return CertificateSummary.of(
+                Stream.of(tls.getSession().getPeerCertificates())
+                        .map(X509Certificate.class::cast)
+                        .toList(),
+                CertificateFiles.authorities(connection));
     }
 }

@@ -2,15 +2,14 @@ package org.pdtoolkit.ctl.client;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import javax.net.ssl.SSLException;
+import org.pdtoolkit.units.CertificateChains;
+import org.pdtoolkit.units.CertificateSummary;
 
 /**
  * The cause of a rejected certificate, and the next step. A TLS alert does not give the cause, and
@@ -21,6 +20,8 @@ final class TlsDiagnosis extends SSLException {
     private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
     private static final String ANY_USAGE = "2.5.29.37.0";
+    private static final String NO_SIGNATURES =
+            "lacks the key usage digitalSignature, which Java requires";
     private static final String RENEW =
             "renew it (for pd-node's certificates: 'pd-node certs renew'), or check the clocks";
     private static final String REISSUE =
@@ -46,6 +47,13 @@ final class TlsDiagnosis extends SSLException {
         if (failure.getCause() instanceof ServerTrust.Untrusted untrusted) {
             return ofServer(untrusted, endpoint, connection);
         }
+        if (failure.getCause() instanceof CertificateParsingException unreadable) {
+            return new TlsDiagnosis(
+                    "the server certificate is invalid: "
+                            + CertificateChains.parsingProblem(unreadable),
+                    REISSUE,
+                    failure);
+        }
         String alert = String.valueOf(failure.getMessage());
         if (alert.matches(".*Received fatal alert: \\w*(certificate|unknown_ca).*")) {
             return ofClient(failure, connection);
@@ -66,12 +74,17 @@ final class TlsDiagnosis extends SSLException {
             return new TlsDiagnosis(
                     subject + "lacks the extended key usage serverAuth", REISSUE, failure);
         }
+        if (CertificateChains.lacksDigitalSignature(leaf)) {
+            return new TlsDiagnosis(subject + NO_SIGNATURES, REISSUE, failure);
+        }
         if (text.contains("validity check failed")) {
             return new TlsDiagnosis(subject + "has an issuer that has expired", RENEW, failure);
         }
         if (text.contains("PKIX path") || text.contains("trustAnchors")) {
             return new TlsDiagnosis(
-                    subject + "is not signed by a trusted CA; its issuer is " + issuer(leaf),
+                    subject
+                            + "is not signed by a trusted CA; its issuer is "
+                            + CertificateChains.issuer(leaf),
                     "pass the cluster's CA with --cacert, or set CA_PATH"
                             + (connection.cacert().isEmpty()
                                     ? ""
@@ -81,7 +94,7 @@ final class TlsDiagnosis extends SSLException {
         if (!text.startsWith("No subject alternative") && !text.startsWith("No name matching")) {
             return null;
         }
-        List<String> hosts = hosts(leaf);
+        List<String> hosts = CertificateChains.hosts(leaf);
         if (hosts.isEmpty()) {
             return new TlsDiagnosis(
                     subject
@@ -123,9 +136,26 @@ final class TlsDiagnosis extends SSLException {
                     "use a client certificate; " + create,
                     alert);
         }
-        if (!connection.cacert().isEmpty() && !isSigned(chain, Path.of(connection.cacert()))) {
+        if (CertificateChains.lacksDigitalSignature(leaf)) {
+            return new TlsDiagnosis(subject + NO_SIGNATURES, "replace it; " + create, alert);
+        }
+        List<X509Certificate> authorities = CertificateFiles.authorities(connection);
+        CertificateSummary summary = CertificateSummary.of(chain, authorities);
+        if (summary.expires().isBefore(Instant.now())) {
             return new TlsDiagnosis(
-                    subject + "is not signed by the cluster's CA; its issuer is " + issuer(leaf),
+                    subject
+                            + "has an issuer, "
+                            + summary.expiringIssuer()
+                            + ", that expired at "
+                            + summary.expires(),
+                    RENEW,
+                    alert);
+        }
+        if (!authorities.isEmpty() && !CertificateChains.isSigned(chain, authorities)) {
+            return new TlsDiagnosis(
+                    subject
+                            + "is not signed by the cluster's CA; its issuer is "
+                            + CertificateChains.issuer(leaf),
                     "use a certificate of the CA in " + connection.cacert() + "; " + create,
                     alert);
         }
@@ -156,40 +186,5 @@ final class TlsDiagnosis extends SSLException {
         } catch (CertificateException e) {
             return false;
         }
-    }
-
-    private static boolean isSigned(List<X509Certificate> chain, Path authorities) {
-        for (X509Certificate authority : TlsFiles.certificates("--cacert", authorities)) {
-            for (X509Certificate one : chain) {
-                try {
-                    one.verify(authority.getPublicKey());
-                    return true;
-                } catch (GeneralSecurityException e) {
-                    // Try the next pair.
-                    continue;
-                }
-            }
-        }
-        return false;
-    }
-
-    private static String issuer(X509Certificate leaf) {
-        return leaf.getIssuerX500Principal().getName();
-    }
-
-    private static List<String> hosts(X509Certificate leaf) {
-        List<String> hosts = new ArrayList<>();
-        try {
-            Collection<List<?>> names = leaf.getSubjectAlternativeNames();
-            for (List<?> name : names == null ? List.<List<?>>of() : names) {
-                // 2 is a DNS name and 7 an IP address.
-                if (name.get(0).equals(2) || name.get(0).equals(7)) {
-                    hosts.add(name.get(1).toString());
-                }
-            }
-        } catch (CertificateParsingException e) {
-            return List.of();
-        }
-        return hosts;
     }
 }

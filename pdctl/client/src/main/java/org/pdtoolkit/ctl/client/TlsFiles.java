@@ -18,6 +18,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.pdtoolkit.units.CertificateChains;
 
 /**
  * Builds an {@code SSLContext} from the PEM files of {@code --cacert}, {@code --cert} and {@code
@@ -128,7 +129,14 @@ final class TlsFiles {
             if (!certificates.isEmpty()) {
                 return certificates.stream().map(X509Certificate.class::cast).toList();
             }
-        } catch (CertificateException | IllegalArgumentException e) {
+        } catch (CertificateException e) {
+            throw bad(
+                    option,
+                    file,
+                    "contains no certificate that Java can read: "
+                            + CertificateChains.parsingProblem(e),
+                    "replace the file");
+        } catch (IllegalArgumentException e) {
             // Fall through to the error below, which says that the file has no certificate.
         }
         throw bad(

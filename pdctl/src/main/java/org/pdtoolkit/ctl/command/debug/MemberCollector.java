@@ -28,6 +28,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.model.MemberCertificates;
 import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.ServerProgram;
@@ -101,7 +102,7 @@ final class MemberCollector {
             Cancellation.check();
             String why = e.getMessage();
             if (e.is(Reason.MISSING_ROUTE)) {
-                why = pdServer ? "pd-server does not provide this" : "needs pd-node 0.4.0 or later";
+                why = pdServer ? "pd-server does not provide this" : "needs a later pd-node";
             }
             contents.missing(name + ": " + part, why);
         }
@@ -145,6 +146,7 @@ final class MemberCollector {
             record("internal errors", get(API + "admin/failures"));
             record("Raft state", get(MemberRaft.PATH));
             record("peer connections", get(API + "admin/peers"));
+            record("certificates", get(MemberCertificates.PATH));
         }
         record("audit log", get(API + "audit?serializable=true&limit=" + Integer.MAX_VALUE));
         attempt("events", this::events);

@@ -42,7 +42,7 @@ public final class DoctorCommand {
         StorageChecks storage = new StorageChecks(cluster, commands, report);
         storage.damage();
         new MembershipChecks(cluster, commands, report).run();
-        new HostChecks(cluster, report).run();
+        new HostChecks(cluster, commands, report).run();
         new ClockChecks(cluster, commands, report).run();
         storage.run();
         report.attempt(UrlChecks.CHECK, new UrlChecks(cluster, commands, report)::run);

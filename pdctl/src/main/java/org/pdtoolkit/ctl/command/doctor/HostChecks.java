@@ -1,14 +1,9 @@
 package org.pdtoolkit.ctl.command.doctor;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.CertificateFiles;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.Metrics;
 import org.pdtoolkit.ctl.text.Sizes;
@@ -16,13 +11,12 @@ import org.pdtoolkit.units.RegionHeap;
 
 /** Checks the certificates, disk latency, heap and swap of the reachable members. */
 final class HostChecks {
-    private static final String CERTIFICATES = "certificates";
+    private static final String CERTIFICATES = CertificateExpiryChecks.CHECK;
     private static final String DISK = "disk";
     private static final String HEAP = "heap";
     private static final String PAUSES = "pauses";
     private static final String GC_PAUSE = "jvm_gc_pause_seconds";
     private static final String FSYNC = "etcd_disk_wal_fsync_duration_seconds";
-    static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
     static final double SLOW_SECONDS = 0.1;
     static final double BLOCKED_SECONDS = 1;
     static final double LONG_PAUSE_SECONDS = 0.25;
@@ -36,16 +30,18 @@ final class HostChecks {
     private static final double MILLIS = 1_000;
 
     private final ClusterView cluster;
+    private final Commands commands;
     private final CheckReport report;
 
-    HostChecks(ClusterView cluster, CheckReport report) {
+    HostChecks(ClusterView cluster, Commands commands, CheckReport report) {
+        this.commands = commands;
         this.cluster = cluster;
         this.report = report;
     }
 
     void run() {
         report.attempt(CERTIFICATES, this::plaintext);
-        report.attempt(CERTIFICATES, this::certificates);
+        report.attempt(CERTIFICATES, new CertificateExpiryChecks(cluster, commands, report)::run);
         report.attempt("metrics", this::metrics);
         report.attempt(DISK, this::fsync);
         report.attempt("swap", this::swap);
@@ -67,68 +63,6 @@ final class HostChecks {
                                 + ", or change its http client URLs to https or to loopback");
             }
         }
-    }
-
-    private void certificates() {
-        List<Instant> expiries = new ArrayList<>();
-        for (Member member : cluster.states().reachable()) {
-            Instant expiry = member.probe().certificateExpiry();
-            if (expiry != null) {
-                expiries.add(expiry);
-                warnOfExpiry(
-                        "the certificate of " + member.name(),
-                        expiry,
-                        "replace the certificate and key files of "
-                                + member.name()
-                                + "; PD reloads them without a restart");
-            }
-        }
-        if (expiries.isEmpty()) {
-            if (!cluster.states().reachable().isEmpty()) {
-                report.okIfSilent(CERTIFICATES, "the client URLs do not use TLS");
-            }
-            return;
-        }
-        // A CA file may hold an old CA beside its successor, so only the last expiry matters.
-        expiriesIn(cluster.connection().cacert())
-                .max(Instant::compareTo)
-                .ifPresent(
-                        expiry -> {
-                            expiries.add(expiry);
-                            warnOfExpiry(
-                                    "the CA certificate " + cluster.connection().cacert(),
-                                    expiry,
-                                    "add a new CA to the CA file of every member and"
-                                            + " client, then issue new certificates");
-                        });
-        expiriesIn(cluster.connection().cert())
-                .min(Instant::compareTo)
-                .ifPresent(
-                        expiry -> {
-                            expiries.add(expiry);
-                            warnOfExpiry(
-                                    "pdctl's certificate " + cluster.connection().cert(),
-                                    expiry,
-                                    "replace that certificate and its key");
-                        });
-        report.okIfSilent(
-                CERTIFICATES,
-                "the certificates are valid until at least "
-                        + day(expiries.stream().min(Instant::compareTo).orElseThrow()));
-    }
-
-    private void warnOfExpiry(String certificate, Instant expiry, String step) {
-        if (cluster.connection().now().plus(CERTIFICATE_NOTICE).isAfter(expiry)) {
-            report.warning(CERTIFICATES, certificate + " expires on " + day(expiry), step);
-        }
-    }
-
-    private static Stream<Instant> expiriesIn(String file) {
-        return file.isEmpty() ? Stream.empty() : CertificateFiles.expiries(file).stream();
-    }
-
-    private static String day(Instant time) {
-        return time.atZone(ZoneOffset.UTC).toLocalDate().toString();
     }
 
     private void metrics() {

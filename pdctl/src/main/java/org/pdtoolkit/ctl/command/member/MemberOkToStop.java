@@ -5,16 +5,21 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Poller;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberAssessment;
+import org.pdtoolkit.ctl.model.MemberCertificates;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
@@ -39,6 +44,9 @@ final class MemberOkToStop implements TableView {
     private final PeerLinks links;
     private final SortedSet<String> names;
 
+    /** Why members to stop could not come back with their TLS files, by name. */
+    private final SortedMap<String, String> unusableFiles = new TreeMap<>();
+
     MemberOkToStop(MemberStates states, PeerLinks links, List<String> names) {
         this.links = links;
         this.states = states;
@@ -59,8 +67,10 @@ final class MemberOkToStop implements TableView {
                         "pdctl asks each member directly. A voter counts if it follows the current"
                                 + " leader and is at most 1,000 log entries behind. Learners do not"
                                 + " count, nor do members that pdctl cannot reach.",
-                        "While a TiDB runs, one of the remaining voters must"
-                                + " have been a voter for 65 s.")
+                        "While a TiDB runs, one of the remaining voters must have been a voter for"
+                                + " 65 s. The answer is also no if a member could not"
+                                + " come back with"
+                                + " the TLS files on its disk.")
                 .example(EXAMPLE, "pdctl member ok-to-stop pd4 pd5");
     }
 
@@ -94,6 +104,7 @@ final class MemberOkToStop implements TableView {
                                         PeerLinks.read(connection, states.reachable()),
                                         call.arguments()),
                         latest -> !latest.isSplit());
+        check.readTlsFiles(call);
         call.show(check);
         List<Member> unknown =
                 check.staying().stream()
@@ -110,6 +121,28 @@ final class MemberOkToStop implements TableView {
                     states.raftLeader().orElseThrow().label()
                             + " is the leader; to avoid an election, first run 'pdctl member leader"
                             + " transfer NAME'");
+        }
+    }
+
+    private void readTlsFiles(Invocation call) {
+        for (Member member : states.reachable().stream().filter(this::stops).toList()) {
+            try {
+                MemberCertificates.read(
+                                new PdClient(
+                                        call.settings()
+                                                .connection()
+                                                .withEndpoints(member.endpoints())))
+                        .map(MemberCertificates::restartProblems)
+                        .filter(problems -> !problems.isEmpty())
+                        .ifPresent(
+                                problems ->
+                                        unusableFiles.put(
+                                                member.label(), String.join("; ", problems)));
+            } catch (CtlException e) {
+                Cancellation.check();
+                call.note(
+                        "not checked: the TLS files of " + member.label() + ": " + e.getMessage());
+            }
         }
     }
 
@@ -173,7 +206,7 @@ final class MemberOkToStop implements TableView {
     }
 
     boolean safe() {
-        return keepsQuorum() && states.secondsUntilKnown(staying()) == 0;
+        return unusableFiles.isEmpty() && keepsQuorum() && states.secondsUntilKnown(staying()) == 0;
     }
 
     private boolean keepsQuorum() {
@@ -198,6 +231,10 @@ final class MemberOkToStop implements TableView {
                     + MemberStates.names(staying())
                     + " would remain, but cannot reach each other, so none could lead";
         }
+        if (keepsQuorum() && !unusableFiles.isEmpty()) {
+            String first = unusableFiles.firstKey();
+            return subject + ": " + first + " could not come back: " + unusableFiles.get(first);
+        }
         if (keepsQuorum() && !safe()) {
             return subject
                     + ": TiDB may not know "
@@ -214,6 +251,9 @@ final class MemberOkToStop implements TableView {
     }
 
     private String hint() {
+        if (keepsQuorum() && !unusableFiles.isEmpty()) {
+            return "correct the TLS files of " + String.join(", ", unusableFiles.keySet());
+        }
         if (keepsQuorum()) {
             return "try again in "
                     + states.secondsUntilKnown(staying())

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.member;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -23,9 +22,6 @@ import org.pdtoolkit.ctl.model.PeerView;
  * one cluster, and no two have the same member id.
  */
 final class RunningMembers {
-    /** The timeout for a stored client URL, which may be out of date. */
-    private static final Duration STORED_TIMEOUT = Duration.ofSeconds(5);
-
     /**
      * A member's process.
      *
@@ -56,12 +52,17 @@ final class RunningMembers {
     /**
      * Finds the members. The result is empty for pd-server and pd-node 0.3.0.
      *
-     * @throws CtlException if the addresses lead to different clusters or to a copy of a member
+     * @throws CtlException if no address responds, or if the addresses lead to different clusters
+     *     or to a copy of a member
      */
     static RunningMembers find(Connection connection) {
         RunningMembers found = new RunningMembers();
         List<Endpoint> stored = new ArrayList<>();
-        for (Running given : probe(connection, connection.endpoints())) {
+        List<Attempt> attempts = probe(connection, connection.endpoints());
+        if (attempts.stream().allMatch(attempt -> attempt.failure() != null)) {
+            throw attempts.get(0).failure();
+        }
+        for (Running given : responding(attempts)) {
             Optional<Running> foreign = found.otherCluster(given);
             if (foreign.isPresent()) {
                 throw new CtlException(
@@ -77,26 +78,40 @@ final class RunningMembers {
                     .forEach(url -> stored.addAll(Endpoint.parseList(url)));
         }
         stored.removeAll(connection.endpoints());
-        probe(connection.withTimeout(STORED_TIMEOUT), stored.stream().distinct().toList()).stream()
+        responding(probe(connection, stored.stream().distinct().toList())).stream()
                 .filter(running -> found.otherCluster(running).isEmpty())
                 .forEach(found::add);
         return found;
     }
 
-    private static List<Running> probe(Connection connection, List<Endpoint> endpoints) {
-        return ParallelReads.map(endpoints, endpoint -> probe(connection, endpoint)).stream()
-                .flatMap(Optional::stream)
-                .toList();
+    /**
+     * The outcome of asking one address.
+     *
+     * @param running empty after a failure, and for a server that lacks the endpoint
+     * @param failure {@code null} if the address has responded
+     */
+    private record Attempt(Optional<Running> running, CtlException failure) {}
+
+    private static List<Running> responding(List<Attempt> attempts) {
+        return attempts.stream().flatMap(attempt -> attempt.running().stream()).toList();
     }
 
-    private static Optional<Running> probe(Connection connection, Endpoint endpoint) {
+    private static List<Attempt> probe(Connection connection, List<Endpoint> endpoints) {
+        return ParallelReads.map(endpoints, endpoint -> probe(connection, endpoint));
+    }
+
+    private static Attempt probe(Connection connection, Endpoint endpoint) {
         PdClient client = new PdClient(connection.withEndpoints(List.of(endpoint)));
-        return Cancellation.orElse(
-                () ->
-                        PeerView.read(client)
-                                .filter(view -> view.self().isPresent())
-                                .map(view -> identify(endpoint, client, view)),
-                Optional.empty());
+        try {
+            return new Attempt(
+                    PeerView.read(client)
+                            .filter(view -> view.self().isPresent())
+                            .map(view -> identify(endpoint, client, view)),
+                    null);
+        } catch (CtlException e) {
+            Cancellation.check();
+            return new Attempt(Optional.empty(), e);
+        }
     }
 
     private static Running identify(Endpoint endpoint, PdClient client, PeerView view) {

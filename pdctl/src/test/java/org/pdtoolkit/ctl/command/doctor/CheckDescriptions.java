@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.pdtoolkit.ctl.model.MemberAssessment;
+import org.pdtoolkit.units.CertificateSummary;
 import org.pdtoolkit.units.RegionHeap;
 
 /**
@@ -57,10 +58,11 @@ public final class CheckDescriptions {
     private void hosts() {
         add(
                 "certificates",
-                "Warns if a certificate of a member, of the CA or of pdctl expires within"
-                        + " %d days, or if a member that requires client certificates also serves"
-                        + " other hosts in plaintext.",
-                HostChecks.CERTIFICATE_NOTICE.toDays());
+                "Warns if a certificate that 'pdctl certs' lists, or its issuer, expires within"
+                        + " %d days, if a client was refused as expired, or if a member's TLS files"
+                        + " cannot work. Also warns if a member that requires client certificates"
+                        + " serves other hosts in plaintext.",
+                CertificateSummary.NOTICE.toDays());
         add("metrics", "Warns if a member's metrics cannot be read, which other checks need.");
         add(
                 "disk",

@@ -13,8 +13,6 @@ import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig.Section;
 import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.cluster.settings.ConfigEdit;
-import org.pdtoolkit.net.observe.Histogram;
-import org.pdtoolkit.net.observe.Histograms;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -53,15 +51,11 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
     /** The valid range of {@code qps} and {@code concurrency}; 0 removes the limit. */
     private static final ValueRange LIMIT = ValueRange.number("0", "1e12");
 
-    private static final long FIRST_NANOS = 500_000;
-    private static final int BOUNDS = 13;
-
     private final PdCluster cluster;
     private final RateLimiter guard;
     private final Audit audit;
     private final Predicate<String> isCall;
-    private final Histograms times =
-            new Histograms(() -> Histogram.ofDurations(FIRST_NANOS, BOUNDS), "service", "method");
+    private final RequestTimes times;
 
     /**
      * Creates the endpoints.
@@ -74,8 +68,7 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
             Audit audit,
             Predicate<String> isCall,
             MetricRegistry metrics) {
-        metrics.histograms(
-                "pd_service_audit_handling_seconds", "Time to handle PD HTTP API requests.", times);
+        times = new RequestTimes(metrics);
         guard.register(metrics);
         this.cluster = cluster;
         this.guard = guard;
@@ -112,11 +105,11 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
                 guard.settings().audit() || path.endsWith(ROOT)
                         ? () -> audit.around(router, call, route, endpoint)
                         : endpoint;
-        return route.name().map(name -> limited(name, audited)).orElseGet(audited);
+        return route.name().map(name -> limited(name, call, audited)).orElseGet(audited);
     }
 
     private CompletionStage<HttpReply> limited(
-            String name, Supplier<CompletionStage<HttpReply>> endpoint) {
+            String name, HttpCall call, Supplier<CompletionStage<HttpReply>> endpoint) {
         Runnable release = guard.tryAcquire(Section.HTTP, name);
         if (release == null) {
             return V2Api.done(
@@ -129,7 +122,7 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
                     .whenComplete(
                             (reply, failure) -> {
                                 release.run();
-                                times.of(name, "HTTP").record(System.nanoTime() - began);
+                                times.record(name, call, began, System.nanoTime());
                             });
         } catch (RuntimeException e) {
             release.run();

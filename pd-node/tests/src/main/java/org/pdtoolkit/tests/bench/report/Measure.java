@@ -59,7 +59,14 @@ record Measure(String key, String theirs, String label, String unit, double fact
                             "% of a core",
                             1 / 3.0),
                     cost("1_cpu_seconds", "CPU time to start one member", "s", 1),
-                    cost("pdctl", "A short pdctl command, beside pd-ctl", "ms", 1));
+                    cost("pdctl", "A short pdctl command, beside pd-ctl", "ms", 1),
+                    cost("pdctl tls", "The short command under mutual TLS", "ms", 1),
+                    cost(
+                            "reconnect p999_ms",
+                            "Timestamp p99.9 while 1,000 TLS clients reconnect",
+                            "ms",
+                            1),
+                    cost("reconnect seconds", "Until those clients have reconnected", "s", 1));
 
     private static Measure cost(String key, String label, String unit, double factor) {
         return new Measure(key, "theirs", label, unit, factor, false);

@@ -1,0 +1,150 @@
+package org.pdtoolkit.ctl.command.cluster;
+
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.model.ClusterCertificates;
+import org.pdtoolkit.ctl.model.ClusterCertificates.Entry;
+import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.Screen;
+import org.pdtoolkit.ctl.render.Table;
+import org.pdtoolkit.ctl.render.TableView;
+import org.pdtoolkit.units.CertificateSummary;
+
+/** {@code certs}: lists the certificates of the members and their clients. */
+public final class CertsCommand implements TableView {
+    private static final int ITEMS_SHOWN = 3;
+
+    private final ClusterCertificates view;
+    private final Instant now;
+
+    private CertsCommand(ClusterCertificates view, Instant now) {
+        this.view = view;
+        this.now = now;
+    }
+
+    public static CommandNode node() {
+        return CommandNode.command(
+                        "certs",
+                        "Lists the TLS certificates of the members and their clients.",
+                        CertsCommand::run)
+                .readsBundle()
+                .schema("certs")
+                .about(
+                        "Asks each member, and needs no quorum. The earliest expiry comes first; it"
+                                + " is that of the certificate or of one of its issuers. The status"
+                                + " is 'expiring' within 30 days, and 'refused' if a member has"
+                                + " refused a client as expired.",
+                        "A member lists a client while it is connected and for 25 hours afterwards,"
+                                + " with the certificate of its latest connection. A"
+                                + " restart empties"
+                                + " the list. pd-server and pd-node before 0.9.0 show only the"
+                                + " certificate of their client port. Exits with 0"
+                                + " whatever it finds.")
+                .example(
+                        "pdctl certs",
+                        "pdctl certs --jq '.certificates[] | select(.status != \"ok\")'");
+    }
+
+    private static void run(Invocation call) {
+        Connection connection = call.settings().connection();
+        ClusterCertificates view =
+                ClusterCertificates.read(connection, MemberStates.read(connection));
+        call.show(new CertsCommand(view, connection.now()));
+        view.problems().forEach(problem -> call.note(problem.member() + ": " + problem.text()));
+        view.notSeen().forEach(call::note);
+        if (view.entries().isEmpty()) {
+            call.note("no certificate was seen; the client URLs do not use TLS");
+        }
+    }
+
+    private String status(Entry entry) {
+        if (entry.refused()) {
+            return "refused";
+        } else if (entry.certificate().expires().isBefore(now)) {
+            return "expired";
+        }
+        return entry.certificate().isDue(now) ? "expiring" : "ok";
+    }
+
+    private static String kind(Entry entry) {
+        return entry.kind().name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public Object tree() {
+        List<Object> certificates = new ArrayList<>();
+        for (Entry entry : view.entries()) {
+            CertificateSummary certificate = entry.certificate();
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("subject", certificate.subject());
+            json.put("kind", kind(entry));
+            json.put("used_by", List.copyOf(entry.users()));
+            json.put("hosts", certificate.hosts());
+            json.put("roles", List.copyOf(entry.roles()));
+            json.put("issuer", certificate.issuer());
+            json.put("expires", certificate.expires().toString());
+            json.put("expiring_issuer", certificate.expiringIssuer());
+            json.put("status", status(entry));
+            json.put("fingerprint", certificate.fingerprint());
+            certificates.add(json);
+        }
+        List<Object> problems = new ArrayList<>();
+        for (ClusterCertificates.Problem problem : view.problems()) {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("member", problem.member());
+            json.put("problem", problem.text());
+            json.put("prevents_restart", problem.atRestart());
+            problems.add(json);
+        }
+        Map<String, Object> tree = new LinkedHashMap<>();
+        tree.put("certificates", certificates);
+        tree.put("problems", problems);
+        tree.put("not_seen", view.notSeen());
+        return tree;
+    }
+
+    @Override
+    public Table table() {
+        List<List<String>> rows = new ArrayList<>();
+        for (Entry entry : view.entries()) {
+            CertificateSummary certificate = entry.certificate();
+            rows.add(
+                    List.of(
+                            certificate.subject(),
+                            entry.kind() == ClusterCertificates.Kind.PDCTL
+                                    ? kind(entry)
+                                    : some(entry.users()),
+                            certificate.expires().atZone(ZoneOffset.UTC).toLocalDate()
+                                    + (certificate.expiringIssuer().isEmpty() ? "" : " (CA)"),
+                            status(entry),
+                            some(entry.roles()),
+                            some(certificate.hosts()),
+                            certificate.issuer()));
+        }
+        return new Table(
+                List.of("SUBJECT", "USED BY", "EXPIRES", "STATUS", "ROLES", "HOSTS", "ISSUER"),
+                rows);
+    }
+
+    private static String some(Collection<String> items) {
+        String shown = items.stream().limit(ITEMS_SHOWN).collect(Collectors.joining(", "));
+        int more = items.size() - ITEMS_SHOWN;
+        return items.isEmpty() ? "-" : shown + (more > 0 ? " +" + more : "");
+    }
+
+    @Override
+    public String render(Screen screen, Colors paint) {
+        return table().wrapped(screen.columns(), paint);
+    }
+}
