@@ -29,35 +29,51 @@ fail() {
 # ARCHIVE.for names the JVM that created the archive. If that JVM is in use, no subprocess is needed
 # to resolve its path.
 find_java() {
-    local real='' line
+    local real='' packaged=$root/runtime/bin/java
+    java_major=0
     if [[ -r ${2:-}.for ]]; then
         read -r real _ <"$2.for" || true
     fi
-    if [[ -n ${JAVA_HOME:-} ]]; then
-        java="$JAVA_HOME/bin/java"
-        [[ -x $java ]] || fail 2 "$1: JAVA_HOME is $JAVA_HOME, which has no bin/java"
-    elif [[ -x $root/runtime/bin/java ]]; then
-        java="$root/runtime/bin/java" real="$root/runtime/bin/java"
-    else
+    if [[ -n ${JAVA_HOME:-} && -x $JAVA_HOME/bin/java ]]; then
+        java=$JAVA_HOME/bin/java
+        describe_java "$real"
+    elif [[ -n ${JAVA_HOME:-} && ! -x $packaged ]]; then
+        fail 2 "$1: JAVA_HOME is $JAVA_HOME, which has no bin/java"
+    elif [[ ! -x $packaged ]]; then
         hash java 2>/dev/null || fail 2 "$1: java not found; install Java 17 or newer, or set JAVA_HOME"
         java=${BASH_CMDS[java]}
+        describe_java "$real"
     fi
-    # Read the version from the release file, which is faster than starting a JVM.
-    java_major=17
+    # An unusable JAVA_HOME, which is often meant for another program, does not displace the runtime.
+    if [[ -x $packaged ]] && ((java_major < 17)); then
+        java=$packaged
+        describe_java "$packaged"
+    fi
+    ((java_major >= 17)) || fail 2 "$1: $java is Java $java_major; Java 17 or newer is needed"
+}
+
+# Sets java_major and java_build for $java: describe_java LIKELY_REAL_PATH.
+describe_java() {
+    local real=$1 line version='' number='(VERSION=|version )"(1\.)?([0-9]+)'
     [[ $java -ef $real ]] || real="$(readlink -f "$java")"
     java_build=$real
+    # Read the version from the release file, which is faster than starting a JVM.
     if [[ -r ${real%/bin/java}/release ]]; then
         while IFS= read -r line; do
-            if [[ $line =~ ^JAVA_VERSION=\"([0-9]+) ]]; then
-                java_major=${BASH_REMATCH[1]}
+            if [[ $line == JAVA_VERSION=* ]]; then
+                version=$line
             elif [[ $line == JAVA_RUNTIME_VERSION=* ]]; then
                 java_build="$real ${line#*=}"
             fi
         done <"${real%/bin/java}/release"
+    else
+        # Java 8 in jre/bin and the wrappers of version managers have no such file beside them.
+        version=$("$java" -version 2>&1 </dev/null) || true
     fi
+    java_major=17
+    [[ ! $version =~ $number ]] || java_major=${BASH_REMATCH[3]}
     # The packaged runtime moves with the programs, and their archives stay valid.
     java_build=${java_build#"$root/"}
-    ((java_major >= 17)) || fail 2 "$1: $java is Java $java_major; Java 17 or newer is needed"
 }
 
 # Sets class_path to the jars of a distribution, always in the same order, because a class-data

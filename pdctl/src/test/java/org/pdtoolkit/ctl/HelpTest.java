@@ -82,10 +82,11 @@ class HelpTest {
         assertTrue(page.lines().count() <= ROWS, page);
         assertTrue(page.lines().allMatch(line -> line.length() <= COLUMNS), page);
         assertEquals(page, Cli.run("help").out());
+        assertTrue(page.contains("\n  doctor   Checks the cluster"), page);
         String all = Cli.run("help", "all").out();
         for (CommandSpec noun : HelpPage.children(CommandTree.all())) {
             String name = noun.name();
-            assertTrue(page.matches("(?s).*[ ,]" + name + "[,\n].*"), name + "\n" + page);
+            assertTrue(page.matches("(?s).*[ ,]" + name + "[ ,\n].*"), name + "\n" + page);
             assertTrue(all.contains("  " + name + "  "), name + "\n" + all);
         }
     }

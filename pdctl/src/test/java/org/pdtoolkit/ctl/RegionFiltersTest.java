@@ -264,6 +264,79 @@ class RegionFiltersTest {
         assertEquals(10_002, Cli.run(line("--peers 1 -o table")).out().lines().count());
     }
 
+    /** As with TiKV in its first ten minutes, no region has reported a peer as down. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    region --check down-peer,pending-peer | no heartbeat from stores 4
+                    region check down-peer                | no heartbeat from stores 4
+                    region --check no-quorum              | 130 .*no quorum
+                    region --store 5                      | 130 .*no quorum
+                    table t100                            | START KEY 130 has no quorum.*unavailable
+                    """)
+    void noViewGivesAnAllClearBeforeTheRegionsReport(String words, String says) {
+        List<Sample> regions =
+                serve(
+                        IntStream.range(0, 4)
+                                .mapToObj(
+                                        i ->
+                                                new Sample(
+                                                        i,
+                                                        100 + 10 * i,
+                                                        List.of(1, 4, i == 3 ? 5 : 2),
+                                                        64,
+                                                        0,
+                                                        false,
+                                                        i == 3))
+                                .toList());
+        pd.on(API + "regions/check/down-peer", 200, list(regions, any -> false))
+                .on(API + "config", 200, "{\"replication\":{\"max-replicas\":3}}")
+                .on(API + "hotspot/regions/write", 200, "{}")
+                .on(API + "hotspot/regions/read", 200, "{}");
+
+        Cli cli = Cli.onTerminal(80, ("-u " + pd.url() + " --tidb off " + words).split(" "));
+
+        String all = cli.out() + cli.err();
+        assertTrue(all.replaceAll("\\s+", " ").matches(".*" + says + ".*"), all);
+        assertTrue(all.lines().allMatch(text -> text.length() <= 80), all);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    store list --label zone=z1 --jq [.stores[].store.id]          | [1,4,7]
+                    store --sort leaders --jq [.stores[].store.id]                | [4,7,1,2]
+                    hot write --limit 1 --jq [.as_leader[].statistics[].region_id] | [8]
+                    config show max-replicas                                      | 5
+                    config show replication.max-replicas                          | 5
+                    """)
+    void otherListsTakeTheSameFlags(String words, String expected) {
+        String store =
+                "{\"store\":{\"id\":%d,\"labels\":[{\"key\":\"zone\",\"value\":\"z%d\"}]},"
+                        + "\"status\":{\"leader_count\":%d}}";
+        List<String> stores =
+                List.of(
+                        store.formatted(1, 1, 5),
+                        store.formatted(2, 2, 0),
+                        store.formatted(4, 1, 70),
+                        store.formatted(7, 1, 9));
+        pd.on(API + "stores", 200, "{\"stores\":" + stores + "}")
+                .on(API + "config", 200, "{\"replication\":{\"max-replicas\":5}}")
+                .on(
+                        API + "hotspot/regions/write",
+                        200,
+                        "{\"as_leader\":{\"1\":{\"statistics\":[{\"region_id\":7,\"flow_bytes\":9},"
+                                + "{\"region_id\":8,\"flow_bytes\":10}]}}}");
+
+        Cli cli = Cli.run(("-u " + pd.url() + " " + words).split(" "));
+
+        assertEquals(expected, cli.out().replaceAll("\\s", ""), cli.err());
+    }
+
     @Test
     void aTerminalShowsWhatTheLastHeartbeatCannot() {
         Sample dead = new Sample(0, 14, List.of(3, 4, 5), 64, 2_048, false, false);

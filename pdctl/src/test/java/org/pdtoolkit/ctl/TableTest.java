@@ -163,6 +163,11 @@ class TableTest {
     }
 
     @Test
+    void listIsTheBareCommand() {
+        assertEquals(piped("table"), piped("table list"));
+    }
+
+    @Test
     void theJsonMatchesItsSchema() {
         Map.of("table", "table", "table DB.TABLE", "table shop.visits")
                 .forEach(

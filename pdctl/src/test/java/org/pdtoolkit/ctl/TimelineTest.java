@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -14,7 +15,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.ctl.tidb.TableKeys;
 import org.pdtoolkit.ctl.timeline.Timeline;
 
 /**
@@ -213,6 +216,35 @@ class TimelineTest {
                 lines.get(0).startsWith(gap + "pd1 was the PD leader and " + reason), "" + lines);
         assertEquals(List.of("03:40:00 store 4 is Up"), lines.subList(1, lines.size()));
         assertTrue(run("events --jq empty" + HOUR).err().contains(reason));
+    }
+
+    @Test
+    void anEventOfSeveralTablesNamesSomeAndCountsTheOthers() throws IOException {
+        members(pd2.url());
+        replicatedData(200);
+        try (RecordedTidb tidb = new RecordedTidb(line -> line)) {
+            List<String> ranges =
+                    Stream.of(tidb.id("orders"), tidb.id("visits"), 9_001L, 9_002L)
+                            .map(TableKeys::table)
+                            .map(
+                                    span ->
+                                            "{\"start_key\":\"%s\",\"end_key\":\"%s\"}"
+                                                    .formatted(
+                                                            RegionScan.hex(span.start()),
+                                                            RegionScan.hex(span.end())))
+                            .toList();
+            String event =
+                    event(40, "quorum", "regions lost quorum", 4)
+                            .replaceFirst("}\\s*$", ",\"ranges\":" + ranges + "}");
+            pd2.on(EVENTS, 200, page("pd2", "", "", event));
+
+            String out =
+                    run("events --kind quorum --names --tidb " + tidb.tidb.hostAndPort() + HOUR)
+                            .out();
+
+            assertTrue(
+                    out.contains("lost quorum (shop.orders, shop.visits and 2 more tables)"), out);
+        }
     }
 
     @Test

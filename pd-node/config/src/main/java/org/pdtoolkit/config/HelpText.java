@@ -3,6 +3,8 @@ package org.pdtoolkit.config;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Properties;
 import org.pdtoolkit.config.ConfigKey.Group;
 
@@ -19,6 +21,22 @@ final class HelpText {
               stores    Runs simulated TiKV stores against a cluster.
               certs     Creates a CA and TLS certificates for a small cluster.
             """;
+
+    /** The flags that a cluster needs, which the help lists first. */
+    private static final List<String> ESSENTIAL =
+            List.of(
+                    "name",
+                    "data-dir",
+                    "client-urls",
+                    "advertise-client-urls",
+                    "peer-urls",
+                    "advertise-peer-urls",
+                    "initial-cluster",
+                    "join",
+                    "cacert",
+                    "cert",
+                    "key",
+                    "config");
 
     private HelpText() {}
 
@@ -40,10 +58,15 @@ final class HelpText {
         text.append(
                 "\nExample: a one-member cluster on this machine, with data in ./default.pd1\n");
         text.append("  pd-node --name pd1\n");
+        text.append("\nThe flags that a cluster needs:\n");
+        ConfigSchema.options().stream()
+                .filter(option -> ESSENTIAL.contains(option.name()))
+                .sorted(Comparator.comparing(option -> ESSENTIAL.indexOf(option.name())))
+                .forEach(option -> flag(text, option));
         for (Group group : Group.values()) {
             text.append('\n').append(group.title()).append(":\n");
             for (ConfigKey<?> option : ConfigSchema.options()) {
-                if (option.group() == group) {
+                if (option.group() == group && !ESSENTIAL.contains(option.name())) {
                     flag(text, option);
                 }
             }

@@ -22,7 +22,9 @@ public final class ClosestMatch {
             if (begun) {
                 distance = Math.min(distance, 1);
             }
-            if (distance < bestDistance && distance < candidate.length()) {
+            // "restore" is two edits from "store", but no typo of it.
+            boolean plausible = distance <= 1 || candidate.regionMatches(0, word, 0, 1);
+            if (plausible && distance < bestDistance && distance < candidate.length()) {
                 best = candidate;
                 bestDistance = distance;
             }

@@ -15,9 +15,11 @@ import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.preview.ChangePreview;
 import org.pdtoolkit.ctl.preview.DryRunView;
 import org.pdtoolkit.ctl.preview.Effect;
+import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Output;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.render.WordWrap;
 import org.pdtoolkit.ctl.tidb.TableNames;
 import org.pdtoolkit.ctl.tidb.Tidb;
 
@@ -264,6 +266,8 @@ public final class Invocation {
     }
 
     public void note(String text) {
-        session.console().note("note: " + text);
+        Console.Tty tty = session.console().tty();
+        int columns = tty.err() && !text.contains("\n") ? tty.columns() : 0;
+        session.console().note(WordWrap.of("note: " + text, columns));
     }
 }

@@ -170,7 +170,8 @@ public final class CommandRunner implements Session.Runner {
                 failure);
     }
 
-    private static ParsedCommand parse(String[] words) {
+    private static ParsedCommand parse(String[] typed) {
+        String[] words = Guesses.resolve(typed);
         ParsedCommand line = PlainParser.parse(words);
         return line == null ? FullParser.parse(words) : line;
     }

@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.command;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,8 @@ final class FullParser {
         parser.setOverwrittenOptionsAllowed(true);
         // "table" is a command, and also a value of --output.
         parser.setAllowSubcommandsAsOptionParameters(
-                Stream.of(words).anyMatch(word -> word.matches("(-.*)?table")));
+                Stream.of(words).anyMatch(word -> word.matches("(-.*)?table"))
+                        || hasListedValue(parser.getCommandSpec(), words));
         try {
             return line(parser.parseArgs(words));
         } catch (ParameterException e) {
@@ -51,6 +53,26 @@ final class FullParser {
             String hint = ShellSyntaxHints.hint(words);
             throw hint == null ? wrong : CtlException.usage(wrong.getMessage(), hint);
         }
+    }
+
+    /** Returns whether a flag has one of its listed values that is also a subcommand's name. */
+    private static boolean hasListedValue(CommandSpec root, String[] words) {
+        CommandSpec spec = root;
+        for (int i = 0; i < words.length; i++) {
+            String[] parts = words[i].split("=", 2);
+            OptionSpec option = spec.optionsMap().get(parts[0]);
+            if (option != null && option.arity().max() > 0) {
+                String value = parts.length == 2 ? parts[1] : ++i < words.length ? words[i] : "";
+                if (spec.subcommands().containsKey(value)
+                        && option.completionCandidates() instanceof Collection<?> listed
+                        && listed.contains(value)) {
+                    return true;
+                }
+            } else if (spec.subcommands().containsKey(words[i])) {
+                spec = spec.subcommands().get(words[i]).getCommandSpec();
+            }
+        }
+        return false;
     }
 
     private static ParsedCommand line(ParseResult root) {

@@ -99,6 +99,8 @@ public final class HelpPage {
         LOOSE,
         /** Keeps the summary as its own paragraph, and joins all other paragraphs into one. */
         CLOSE,
+        /** Like {@link #CLOSE}, but without blank lines. */
+        DENSE,
         /** Like {@link #CLOSE}, but lists the subcommands in columns, without their summaries. */
         TIGHT
     }
@@ -122,8 +124,7 @@ public final class HelpPage {
         StringBuilder text = new StringBuilder();
         wrap(text, "", spec.usageMessage().description()[0]);
         usage(text, spec, true);
-        text.append("Commands:\n");
-        StringBuilder line = new StringBuilder();
+        StringBuilder line = new StringBuilder("Commands:");
         for (CommandSpec child : children(spec)) {
             if (line.length() + 2 + child.name().length() > SCREEN_COLUMNS) {
                 text.append(line).append('\n');
@@ -172,7 +173,8 @@ public final class HelpPage {
             example(text, head, line);
             head = " ".repeat(head.length());
         }
-        return text.append("Global flags: pdctl help flags\n").toString();
+        String page = text.append("Global flags: pdctl help flags\n").toString();
+        return setting == Density.DENSE ? page.replace("\n\n", "\n") : page;
     }
 
     /** Appends a command line. A long one continues after a backslash, outside any quotes. */
@@ -268,7 +270,7 @@ public final class HelpPage {
     }
 
     /** Appends a word-wrapped paragraph after a prefix, with a hanging indent. */
-    private static void wrap(StringBuilder text, String head, String paragraph) {
+    static void wrap(StringBuilder text, String head, String paragraph) {
         StringBuilder line = new StringBuilder(head);
         boolean fresh = true;
         for (String word : paragraph.split(" ")) {

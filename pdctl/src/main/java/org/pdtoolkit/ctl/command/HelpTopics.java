@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -22,11 +23,14 @@ final class HelpTopics {
 
     private static final String PAGE =
             """
-            Manages a PD cluster.
-
-            Usage: pdctl COMMAND [--help]
-                   pdctl [-f FILE]   start the shell, or run FILE or piped commands
+            Manages a PD cluster. Without a command, starts the shell or runs a script.
+            Usage: pdctl [-u ADDR] [-o FORMAT] COMMAND [--help]
             """;
+
+    private static final List<String> EVERYDAY =
+            List.of(
+                    "doctor", "top", "member", "store", "region", "table", "hot", "config",
+                    "events", "explain");
 
     private static final String SHELL = "shell";
 
@@ -104,16 +108,17 @@ final class HelpTopics {
     /** Returns the top-level help page. */
     static String rootPage(CommandSpec root) {
         StringBuilder text = new StringBuilder(PAGE);
-        List<String[]> rows = new ArrayList<>();
-        GROUPS.forEach((name, words) -> rows.add(new String[] {name, String.join(", ", words)}));
-        HelpPage.section(text, "Commands", rows);
-        List<String[]> flags = new ArrayList<>();
-        for (String name : List.of("--pd", "--output")) {
-            flags.addAll(HelpPage.rows(List.of(root.findOption(name))));
-        }
-        HelpPage.section(text, "Flags", flags);
+        HelpPage.section(text, "Everyday commands", summaries(root, EVERYDAY));
+        HelpPage.wrap(
+                text.append('\n'),
+                "Others: ",
+                GROUPS.values().stream()
+                        .flatMap(List::stream)
+                        .filter(name -> !EVERYDAY.contains(name))
+                        .sorted()
+                        .collect(Collectors.joining(", ")));
         return text.append("Example: pdctl -u http://127.0.0.1:2379 top\n")
-                .append("More help: pdctl help GROUP|all|flags|shell; exit codes: man pdctl\n")
+                .append("More help: pdctl help COMMAND|all|flags|shell; exit codes: man pdctl\n")
                 .toString();
     }
 

@@ -149,6 +149,9 @@ final class UsageErrors {
             known.addAll(List.of(option.names()));
         }
         String nearest = name.startsWith("--") ? ClosestMatch.to(name, known) : "";
+        if (name.matches("--(json|yaml|csv)")) {
+            nearest = "-o " + name.substring(2);
+        }
         String path = path(spec);
         return CtlException.usage(
                 "unknown flag '" + name + "'" + (path.isEmpty() ? "" : " for '" + path + "'"),

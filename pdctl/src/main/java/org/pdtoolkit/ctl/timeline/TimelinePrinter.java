@@ -9,6 +9,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -22,6 +24,8 @@ import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.ctl.text.TimeRange;
 import org.pdtoolkit.ctl.text.Times;
+import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.ctl.tidb.TableKeys;
 import org.pdtoolkit.ctl.tidb.TableNames;
 
 /**
@@ -33,6 +37,7 @@ public final class TimelinePrinter {
     private static final int LIMIT_DEFAULT = 1_000;
     private static final int LIMIT_MAX = 100_000;
     private static final int SPLIT_KEYS_SHOWN_MAX = 3;
+    private static final int TABLES_SHOWN_MAX = 3;
     private static final int KIND_WIDTH = "operator".length();
 
     private final Invocation call;
@@ -142,12 +147,9 @@ public final class TimelinePrinter {
     public static String text(TimelineEvent event, TableNames names) {
         List<TimelineEvent.KeyRange> ranges = event.ranges();
         if (!event.kind().equals("split") || ranges.size() < 3) {
-            String table =
-                    ranges.isEmpty() || !names.isOn()
-                            ? ""
-                            : names.tableOf(ranges.get(0).span().start());
+            String tables = names.isOn() ? tables(ranges, names) : "";
             String text = names.text(event.text());
-            return text.contains(table) ? text : text + " (" + table + ")";
+            return text.contains(tables) ? text : text + " (" + tables + ")";
         }
         // The first range is the whole region, and the others are its parts.
         List<String> keys =
@@ -158,6 +160,27 @@ public final class TimelinePrinter {
                         .toList();
         String more = ranges.size() - 2 > keys.size() ? ", ..." : "";
         return event.text() + " (at " + String.join(", ", keys) + more + ")";
+    }
+
+    /** Names the first tables in which the ranges start, and counts the others. */
+    private static String tables(List<TimelineEvent.KeyRange> ranges, TableNames names) {
+        Map<Long, Bytes> starts = new TreeMap<>();
+        ranges.forEach(
+                range ->
+                        starts.putIfAbsent(
+                                TableKeys.idOf(range.span().start()), range.span().start()));
+        starts.remove(TableKeys.NO_TABLE);
+        List<String> named =
+                starts.values().stream()
+                        .limit(TABLES_SHOWN_MAX)
+                        .map(names::tableOf)
+                        .filter(name -> !name.isEmpty())
+                        .toList();
+        int others = starts.size() - named.size();
+        return String.join(", ", named)
+                + (named.isEmpty() || others == 0
+                        ? ""
+                        : " and " + Words.count(others, "more table"));
     }
 
     /**

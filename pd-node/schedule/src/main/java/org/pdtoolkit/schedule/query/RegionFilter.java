@@ -3,12 +3,14 @@ package org.pdtoolkit.schedule.query;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 
 /**
  * The filters of a region list. A region must pass all of them, and one value of each set.
  *
  * @param peers the accepted numbers of peers
+ * @param voters the accepted numbers of peers that are not learners
  * @param checks some of {@link #CHECKS}
  */
 public record RegionFilter(
@@ -16,6 +18,7 @@ public record RegionFilter(
         Set<Long> notStores,
         Set<Long> leaders,
         CountFilter peers,
+        CountFilter voters,
         long minBytes,
         long maxBytes,
         Set<String> checks) {
@@ -37,7 +40,14 @@ public record RegionFilter(
 
     public static RegionFilter ofChecks(Set<String> checks) {
         return new RegionFilter(
-                Set.of(), Set.of(), Set.of(), CountFilter.ANY, 0, Long.MAX_VALUE, checks);
+                Set.of(),
+                Set.of(),
+                Set.of(),
+                CountFilter.ANY,
+                CountFilter.ANY,
+                0,
+                Long.MAX_VALUE,
+                checks);
     }
 
     /** Returns whether every region passes. */
@@ -65,6 +75,15 @@ public record RegionFilter(
                 && (leaders.isEmpty()
                         || (region.hasLeader() && leaders.contains(region.leaderStoreId())))
                 && peers.accepts(region.peerCount())
+                && voters.accepts(voterCount(region))
                 && (!hasSize() || (bytes > 0 && bytes >= minBytes && bytes <= maxBytes));
+    }
+
+    private static int voterCount(Region region) {
+        int voters = 0;
+        for (int peer = 0; peer < region.peerCount(); peer++) {
+            voters += region.role(peer) == PeerRole.LEARNER ? 0 : 1;
+        }
+        return voters;
     }
 }

@@ -23,7 +23,7 @@ public final class CertificateMetrics {
         metrics.gauge(
                         "pd_tls_certificate_expiry_timestamp_seconds",
                         "Unix time at which the certificate of a TLS port, or one of its issuers,"
-                            + " expires.",
+                                + " expires.",
                         Map.of("port", port),
                         () -> (double) certificate.summary().expires().getEpochSecond())
                 .gauge(

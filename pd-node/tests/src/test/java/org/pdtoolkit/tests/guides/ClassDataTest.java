@@ -47,6 +47,7 @@ class ClassDataTest {
 
     private static final String TRAINING =
             """
+            echo 'JAVA_VERSION="17"' >"$JVM/release"
             cat >"$JVM/bin/java" <<'END'
             #!/bin/bash
             for flag; do

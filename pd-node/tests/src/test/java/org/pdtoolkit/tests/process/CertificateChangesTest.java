@@ -95,7 +95,7 @@ class CertificateChangesTest {
     private String doctor() {
         return pdctl(
                         "doctor --jq '.[] | select(.check == \"certificates\") | .verdict + \" \" +"
-                            + " .finding'")
+                                + " .finding'")
                 .out();
     }
 

@@ -67,9 +67,7 @@ class RegionQueryProcessTest {
     private static final TestHttp HTTP = TestHttp.plain();
     private static final List<String> REQUESTS = new CopyOnWriteArrayList<>();
 
-    /** Without {@code --table}, pdctl takes {@code keys} for the subcommand of that name. */
-    private static final List<String> ORDERS =
-            RegionMeasure.words().stream().filter(word -> !word.equals("keys")).toList();
+    private static final List<String> ORDERS = RegionMeasure.words();
 
     @TempDir static Path directory;
     private static LocalCluster cluster;
@@ -261,6 +259,7 @@ class RegionQueryProcessTest {
                                     " --store " + (1 + random.nextInt(STORES)) + ",2",
                                     " --not-store " + (1 + random.nextInt(STORES)),
                                     " --leader " + (1 + random.nextInt(REGISTERED)),
+                                    " --voters '" + any(random, List.of("3", "!=3", "<3")) + "'",
                                     " --peers '"
                                             + any(
                                                     random,

@@ -36,16 +36,19 @@ public final class RegionQueries {
                         + ids("not_store", filter.notStores())
                         + ids("leader", filter.leaders())
                         + list("check", filter.checks())
-                        + (filter.peers().equals(CountFilter.ANY)
-                                ? ""
-                                : "&peers="
-                                        + URLEncoder.encode(
-                                                filter.peers().text(), StandardCharsets.UTF_8))
+                        + count("peers", filter.peers())
+                        + count("voters", filter.voters())
                         + (filter.minBytes() == 0 ? "" : "&min_bytes=" + filter.minBytes())
                         + (filter.maxBytes() == Long.MAX_VALUE
                                 ? ""
                                 : "&max_bytes=" + filter.maxBytes())
                         + (reportsAreDue ? "&reports_due" : "");
+    }
+
+    private static String count(String name, CountFilter filter) {
+        return filter.equals(CountFilter.ANY)
+                ? ""
+                : "&" + name + "=" + URLEncoder.encode(filter.text(), StandardCharsets.UTF_8);
     }
 
     private static String ids(String name, Set<Long> ids) {

@@ -1,15 +1,21 @@
 package org.pdtoolkit.ctl.command.config;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.ApiCommands;
+import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.Cancellation;
+import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.schedule.option.Setting;
 
 /** {@code config}: shows and changes the cluster-wide configuration. */
 public final class ConfigCommand {
@@ -56,6 +62,7 @@ public final class ConfigCommand {
                                         "Shows the schedule and replication settings.",
                                         ConfigCommand::main)
                                 .collected())
+                .optional("KEY", "one setting, such as max-replicas", CompletionSource.SETTINGS)
                 .example("pdctl config show", "pdctl config show schedule")
                 .with(fromPd(part("all", "Shows the leader's full configuration.", "")))
                 .with(fromPd(part("schedule", "Shows the schedule settings.", "/schedule")))
@@ -103,7 +110,49 @@ public final class ConfigCommand {
                 : request;
     }
 
+    private static void showOne(Invocation call, String key) {
+        Object all;
+        try {
+            all = Json.parse(call.client().call(request(call, "")).body());
+        } catch (CtlException e) {
+            Cancellation.check();
+            // A mistyped section is a usage error even without a server.
+            if (Setting.named(key).or(() -> Setting.of(key)).isPresent()) {
+                throw e;
+            }
+            all = Map.of();
+        }
+        call.show(View.body(Json.pretty(setting(all, key))));
+    }
+
+    /** Finds a setting by its path, or by the name that {@code config set} takes. */
+    private static Object setting(Object all, String key) {
+        List<String> known = new ArrayList<>(show().children().keySet());
+        for (String section : List.of("schedule.", "replication.", "pd-server.", "")) {
+            Object value = all;
+            for (String name : (section + key).split("\\.", -1)) {
+                if (value instanceof Map<?, ?> settings) {
+                    settings.keySet().forEach(one -> known.add(one.toString()));
+                }
+                value = Json.field(value, name);
+            }
+            if (value != null) {
+                return value;
+            }
+        }
+        String nearest = ClosestMatch.to(key.substring(key.lastIndexOf('.') + 1), known);
+        throw CtlException.usage(
+                "unknown setting or section '" + key + "'",
+                nearest.isEmpty()
+                        ? "'pdctl config show all' lists the settings"
+                        : "did you mean 'pdctl config show " + nearest + "'?");
+    }
+
     private static void main(Invocation call) {
+        if (!call.arguments().isEmpty()) {
+            showOne(call, call.argument(0));
+            return;
+        }
         Object all = Json.parse(call.client().call(request(call, "")).body());
         Map<String, Object> shown = new TreeMap<>();
         for (String part : List.of("replication", "schedule")) {

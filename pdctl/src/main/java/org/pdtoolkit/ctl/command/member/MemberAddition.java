@@ -82,7 +82,6 @@ final class MemberAddition {
                 before.find(
                         m -> !m.started() && m.peerUrls().equals(urls) && m.learner() == learner);
         if (pending.isPresent()) {
-            call.note("this member was already added and has not started; nothing was changed");
             call.show(instructions(program, name, pending.get(), before));
             return;
         }
@@ -133,7 +132,6 @@ final class MemberAddition {
         if (Membership.read(call.client(), true).find(m -> m.id().equals(member.id())).isEmpty()) {
             return false;
         }
-        call.note(name + " was already added; nothing was changed");
         Summary added = instructions(ServerProgram.of(call.client()), name, member, before);
         call.show(
                 member.started()
@@ -141,7 +139,7 @@ final class MemberAddition {
                                 name
                                         + " is a member with id "
                                         + MemberView.hex(member.id())
-                                        + ".\n",
+                                        + "; nothing was changed.\n",
                                 added.details())
                         : added);
         return true;
@@ -247,15 +245,15 @@ final class MemberAddition {
         config.put("name", name);
         config.put("advertise-peer-urls", String.join(",", added.peerUrls()));
         config.put("join", String.join(",", join));
+        boolean repeated = before.find(m -> m.id().equals(added.id())).isPresent();
         StringBuilder text =
                 new StringBuilder(
-                        "Added "
-                                + name
+                        (repeated ? name + " was already added" : "Added " + name)
                                 + " as a "
                                 + (added.learner() ? "learner" : "voter")
                                 + " with id "
                                 + MemberView.hex(added.id())
-                                + ".\n");
+                                + (repeated ? "; nothing was changed.\n" : ".\n"));
         boolean unit = program == ServerProgram.PD_NODE;
         text.append(
                 unit
@@ -273,9 +271,7 @@ final class MemberAddition {
                 added.learner()
                         ? "  pdctl member promote " + name + "\n"
                         : "  pdctl wait ready --members "
-                                + (before.find(m -> m.id().equals(added.id())).isPresent()
-                                        ? before.members().size()
-                                        : before.members().size() + 1)
+                                + (repeated ? before.members().size() : before.members().size() + 1)
                                 + "\n");
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("name", name);

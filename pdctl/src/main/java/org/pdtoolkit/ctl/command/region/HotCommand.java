@@ -6,14 +6,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.HotspotTables;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.tidb.TableNames;
 import org.pdtoolkit.ctl.tidb.TableRanges;
 
 /** {@code hot}: shows current and past hotspots. */
@@ -57,17 +60,32 @@ public final class HotCommand {
         return TableOption.addTo(
                         CommandNode.command(name, summary, call -> showRegions(call, name))
                                 .collected())
-                .varargs("STORE...", "only these stores");
+                .varargs("STORE...", "only these stores")
+                .option(
+                        ListOptions.LIMIT,
+                        "N",
+                        "only the N regions with the most bytes",
+                        List.of("10", "100"));
     }
 
     private static void showRegions(Invocation call, String name) {
         String path = filteredPath(call, "regions/" + name, "store_id", "store id");
+        long limit = ListOptions.limit(call, 0, "pdctl hot write --limit 10");
         TableRanges table = TableOption.read(call);
         String body = call.client().get(GET, path).body() + "\n";
         if (table != null) {
             Set<String> ids = new HashSet<>();
             table.scan(call.client(), region -> ids.add(Long.toUnsignedString(region.id())));
             body = Json.pretty(only(Json.parse(body), ids));
+        }
+        if (limit > 0) {
+            Object all = Json.parse(body);
+            Set<String> hottest =
+                    HotspotTables.hotRegions(all, TableNames.NONE).rows().stream()
+                            .limit(limit)
+                            .map(row -> row.get(0))
+                            .collect(Collectors.toSet());
+            body = Json.pretty(only(all, hottest));
         }
         call.show(new TabularResponse(body, page -> HotspotTables.hotRegions(page, call.names())));
     }

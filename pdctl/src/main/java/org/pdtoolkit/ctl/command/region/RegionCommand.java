@@ -25,6 +25,7 @@ import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.schedule.query.RegionFilter;
 import org.pdtoolkit.schedule.region.Region;
@@ -392,6 +393,9 @@ public final class RegionCommand {
             showList(call, body, null);
             if (call.client().connection().isOffline()) {
                 noteIfCut(call, Json.parse(body));
+            }
+            if (call.isForPeople() || call.settings().format() == Format.TABLE) {
+                RegionListing.noteSilentStores(call, Set.of(problem));
             }
         }
     }

@@ -2,12 +2,10 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
-import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.schedule.query.CountFilter;
 import org.pdtoolkit.schedule.query.RegionFilter;
@@ -19,12 +17,13 @@ final class RegionFilters {
     private static final String NOT_STORE = "--not-store";
     private static final String LEADER = "--leader";
     private static final String PEERS = "--peers";
+    private static final String VOTERS = "--voters";
     private static final String MIN_SIZE = "--min-size";
     private static final String MAX_SIZE = "--max-size";
     private static final String CHECK = "--check";
 
     static final List<String> FLAGS =
-            List.of(STORE, NOT_STORE, LEADER, PEERS, MIN_SIZE, MAX_SIZE, CHECK);
+            List.of(STORE, NOT_STORE, LEADER, PEERS, VOTERS, MIN_SIZE, MAX_SIZE, CHECK);
 
     private RegionFilters() {}
 
@@ -39,6 +38,11 @@ final class RegionFilters {
                         "N",
                         "with N peers; also '!=N', '<N', '>=N' and so on",
                         List.of("3", "5"))
+                .option(
+                        VOTERS,
+                        "N",
+                        "like --peers, but without learners such as TiFlash",
+                        List.of("3", "5"))
                 .option(MIN_SIZE, "SIZE", "at least this large, such as 1GiB", sizes)
                 .option(MAX_SIZE, "SIZE", "at most this large", sizes)
                 .option(
@@ -50,7 +54,7 @@ final class RegionFilters {
 
     /** Parses the flags. Sends no request. */
     static RegionFilter of(Invocation call) {
-        Set<String> checks = values(call, CHECK);
+        Set<String> checks = ListOptions.values(call, CHECK);
         for (String check : checks) {
             if (!RegionFilter.CHECKS.contains(check)) {
                 throw CtlException.usage(
@@ -65,34 +69,19 @@ final class RegionFilters {
                 ids(call, STORE),
                 ids(call, NOT_STORE),
                 ids(call, LEADER),
-                peers(call.option(PEERS)),
+                count(call, PEERS),
+                count(call, VOTERS),
                 bytes(call, MIN_SIZE, 0),
                 bytes(call, MAX_SIZE, Long.MAX_VALUE),
                 checks);
     }
 
-    private static Set<String> values(Invocation call, String flag) {
-        Set<String> values = new TreeSet<>();
-        call.options(flag)
-                .forEach(
-                        list ->
-                                Stream.of(list.split(",", -1))
-                                        .map(String::strip)
-                                        .forEach(values::add));
-        return values;
-    }
-
     private static Set<Long> ids(Invocation call, String flag) {
-        Set<Long> ids = new TreeSet<>();
-        for (String id : values(call, flag)) {
-            ids.add(
-                    Long.parseUnsignedLong(
-                            Ids.decimal(id, "store id", "pdctl region " + flag + " 4,5")));
-        }
-        return ids;
+        return ListOptions.storeIds(call, flag, "region");
     }
 
-    private static CountFilter peers(String text) {
+    private static CountFilter count(Invocation call, String flag) {
+        String text = call.option(flag);
         if (text == null) {
             return CountFilter.ANY;
         }
@@ -100,11 +89,13 @@ final class RegionFilters {
                 .orElseThrow(
                         () ->
                                 CtlException.usage(
-                                        "invalid --peers '"
+                                        "invalid "
+                                                + flag
+                                                + " '"
                                                 + text
                                                 + "': expected "
                                                 + CountFilter.EXPECTED,
-                                        "for example, in quotes: pdctl region --peers '!=3'"));
+                                        "for example, in quotes: pdctl region " + flag + " '!=3'"));
     }
 
     private static long bytes(Invocation call, String flag, long absent) {

@@ -8,16 +8,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.cli.TableOption;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionQueries;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.RegionStates;
+import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.ctl.tidb.TableRanges;
@@ -121,15 +125,10 @@ final class RegionListing {
     }
 
     private static long limit(Invocation call) {
-        String text = call.option(LIMIT);
-        if (text != null && !text.matches("[1-9]\\d{0,8}")) {
-            throw CtlException.usage(
-                    "invalid --limit '" + text + "': expected a positive number",
-                    "for example: pdctl region --limit 100");
-        }
-        return text != null
-                ? Long.parseLong(text)
-                : call.isForPeople() ? RegionPrinter.PART_REGIONS : Long.MAX_VALUE;
+        return ListOptions.limit(
+                call,
+                call.isForPeople() ? RegionPrinter.PART_REGIONS : Long.MAX_VALUE,
+                "pdctl region --limit 100");
     }
 
     private void show(RegionSorter sorter) {
@@ -163,6 +162,36 @@ final class RegionListing {
                                     + (sorter.offered() > shown
                                             ? "; " + more + " with a higher --limit"
                                             : ""));
+        }
+        noteSilentStores(call, filters.checks());
+    }
+
+    /**
+     * Says what PD's lists of these checks cannot show yet, so that an empty list is no all-clear.
+     */
+    static void noteSilentStores(Invocation call, Set<String> checks) {
+        if (Stream.of("down-peer", "pending-peer", "miss-peer").noneMatch(checks::contains)) {
+            return;
+        }
+        List<Long> silent;
+        try {
+            silent = StoreLiveness.read(call.failFastClient()).in(StoreLiveness.State.SILENT);
+        } catch (CtlException e) {
+            Cancellation.check();
+            call.note("the regions may be worse than this list shows: " + e.getMessage());
+            return;
+        }
+        if (!silent.isEmpty()) {
+            call.note(
+                    ("PD has no heartbeat from %s. TiKV reports a down peer only after ten"
+                                    + " minutes, and never for a region without a quorum; see"
+                                    + " 'pdctl region --store %s' and"
+                                    + " 'pdctl region --check no-quorum'")
+                            .formatted(
+                                    Words.stores(silent),
+                                    silent.stream()
+                                            .map(Long::toUnsignedString)
+                                            .collect(Collectors.joining(","))));
         }
     }
 

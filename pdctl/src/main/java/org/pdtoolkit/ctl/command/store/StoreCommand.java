@@ -47,6 +47,16 @@ public final class StoreCommand {
                         "the store id; default: all except tombstones",
                         CompletionSource.STORES)
                 .option("--state", "STATE", "only stores that are up, offline or tombstone")
+                .option(
+                        StoreSelection.LABEL,
+                        "KEY=VALUE",
+                        "only stores with these labels",
+                        CompletionSource.STORE_LABELS)
+                .option(
+                        "--sort",
+                        "BY",
+                        "leaders, regions, used or free; the largest first",
+                        StoreListing.ORDERS)
                 .example(EXAMPLE)
                 .with(
                         CommandNode.command(
@@ -79,7 +89,10 @@ public final class StoreCommand {
     private static void show(Invocation call) {
         List<String> arguments = call.arguments();
         if (arguments.isEmpty()) {
-            String body = call.client().get("get the stores", STORES + states(call)).body();
+            StoreListing listing = StoreListing.of(call);
+            String body =
+                    listing.apply(
+                            call.client().get("get the stores", STORES + states(call)).body());
             call.show(new StoreView(body, Set.of("state", "node_state")).withMaintenance(call));
             Object list = Json.parse(body);
             RefusedStore.list(list).forEach(store -> call.note(store.finding()));
@@ -87,6 +100,9 @@ public final class StoreCommand {
             if (!unregistered.ids().isEmpty()) {
                 call.note(unregistered.finding() + "; " + UnregisteredStores.RESTART);
             }
+        } else if (!StoreListing.of(call).isPlain()) {
+            throw CtlException.usage(
+                    "--label and --sort cannot be combined with an id", "omit the id");
         } else {
             String body = call.client().get("get the store", STORE + id(arguments.get(0))).body();
             call.show(new StoreView(body, Set.of("state")).withMaintenance(call));

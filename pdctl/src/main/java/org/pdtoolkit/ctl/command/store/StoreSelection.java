@@ -72,7 +72,7 @@ final class StoreSelection {
         return List.copyOf(ids);
     }
 
-    private static List<Map.Entry<String, String>> labels(String selector) {
+    static List<Map.Entry<String, String>> labels(String selector) {
         List<Map.Entry<String, String>> labels = new ArrayList<>();
         for (String label : selector.split(",", -1)) {
             String[] parts = label.split("=", -1);
@@ -94,7 +94,7 @@ final class StoreSelection {
     }
 
     /** Compares labels as PD compares locations, ignoring case. */
-    private static boolean has(StoreInfo store, List<Map.Entry<String, String>> labels) {
+    static boolean has(StoreInfo store, List<Map.Entry<String, String>> labels) {
         return labels.stream()
                 .allMatch(label -> store.label(label.getKey()).equalsIgnoreCase(label.getValue()));
     }

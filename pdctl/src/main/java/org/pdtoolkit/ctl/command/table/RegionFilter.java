@@ -3,6 +3,8 @@ package org.pdtoolkit.ctl.command.table;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -12,6 +14,7 @@ import org.pdtoolkit.ctl.model.RegionRuns;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.preview.RuleCheck;
+import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionRun;
@@ -19,18 +22,18 @@ import org.pdtoolkit.schedule.region.RegionRun;
 /**
  * Selects the regions that the list of tables counts.
  *
- * @param store the id of a store on which a region must have a peer; {@code null} for any
+ * @param storeIds a region must have a peer on one of these stores; empty for any
  * @param misplaced whether a region must violate its placement rules
  */
-record RegionFilter(String store, boolean misplaced) {
+record RegionFilter(Set<Long> storeIds, boolean misplaced) {
     boolean isAll() {
-        return store == null && !misplaced;
+        return storeIds.isEmpty() && !misplaced;
     }
 
     /** Describes the regions, such as {@code regions on store 4}. */
     String text() {
         return "regions"
-                + (store == null ? "" : " on store " + store)
+                + (storeIds.isEmpty() ? "" : " on " + Words.stores(storeIds))
                 + (misplaced ? " that do not meet their placement rules" : "");
     }
 
@@ -55,16 +58,22 @@ record RegionFilter(String store, boolean misplaced) {
                         runs.add(RegionRun.of(region, RegionScan.isReported(region)));
                     }
                 };
-        if (store == null) {
+        if (storeIds.isEmpty()) {
             RegionScan.all(client, collect);
         } else {
-            long id = Long.parseUnsignedLong(store);
-            RegionScan.onStores(client, List.of(id), collect);
+            Set<Long> unknown = new TreeSet<>(storeIds);
+            unknown.removeAll(stores.stores().keySet());
             // After a restore, regions can have peers on a store that PD has no record of.
-            if (runs.isEmpty() && stores.get(id) == null) {
+            RegionScan.onStores(
+                    client,
+                    storeIds,
+                    collect.andThen(region -> unknown.removeIf(id -> region.peerOn(id) != null)));
+            if (!unknown.isEmpty()) {
                 throw new CtlException(
                         ExitCode.NOT_FOUND,
-                        "store " + store + " does not exist",
+                        "store "
+                                + Long.toUnsignedString(unknown.iterator().next())
+                                + " does not exist",
                         "'pdctl store' lists the stores");
             }
         }

@@ -6,8 +6,8 @@ import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
-import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -57,8 +57,8 @@ public final class TableCommand {
                 .flag(INDEXES, "list the rows and each index separately")
                 .option(
                         STORE,
-                        "ID",
-                        "count only regions with a peer on this store",
+                        "IDS",
+                        "count only regions with a peer on any of these stores",
                         CompletionSource.STORES)
                 .flag(MISPLACED, "count only regions that do not meet their policy or rules")
                 .about(
@@ -82,14 +82,9 @@ public final class TableCommand {
                             + String.join(", ", TableList.ORDERS),
                     "for example: pdctl table --sort write");
         }
-        String limit = call.option(LIMIT);
-        if (limit != null && !limit.matches("[1-9]\\d{0,8}")) {
-            throw CtlException.usage(
-                    "invalid --limit '" + limit + "': expected a positive number",
-                    "for example: pdctl table --limit 100");
-        }
+        int limit = (int) ListOptions.limit(call, 0, "pdctl table --limit 100");
         TableOption.requireKeys(call);
-        String text = call.arguments().isEmpty() ? "" : call.argument(0);
+        String text = call.arguments().isEmpty() || meansAll(call) ? "" : call.argument(0);
         long id = SqlName.id(text);
         SqlName name = SqlName.parse(text);
         if (call.flag(DATABASES) && (call.flag(PARTITIONS) || call.flag(INDEXES))) {
@@ -120,15 +115,21 @@ public final class TableCommand {
                             call.flag(INDEXES),
                             filter(call),
                             order,
-                            limit == null ? 0 : Integer.parseInt(limit)));
+                            limit));
         }
     }
 
     private static RegionFilter filter(Invocation call) {
-        String store = call.option(STORE);
-        return new RegionFilter(
-                store == null ? null : Ids.decimal(store, "store id", "pdctl table --store 4"),
-                call.flag(MISPLACED));
+        return new RegionFilter(ListOptions.storeIds(call, STORE, "table"), call.flag(MISPLACED));
+    }
+
+    /** Returns whether the argument is the verb "list", and not a database of that name. */
+    private static boolean meansAll(Invocation call) {
+        if (!call.argument(0).equals("list")) {
+            return false;
+        }
+        Schema schema = call.tidb().schemaIfAny(call.isQuick(), note -> {});
+        return schema == null || schema.databases().stream().noneMatch("list"::equalsIgnoreCase);
     }
 
     private static TableInfo byId(Invocation call, Schema schema, long id) {

@@ -111,9 +111,10 @@ final class TableJson {
 
     private static void addRegions(Map<String, Object> json, TablePlacement placement) {
         json.put("unhealthy_regions", placement.unhealthyCount);
+        json.put("unavailable_regions", placement.unavailableCount);
         json.put(
                 "unhealthy",
-                placement.unhealthy.stream()
+                placement.unhealthy().stream()
                         .map(one -> object("region_id", id(one.region()), "problem", one.text()))
                         .toList());
         json.put(

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.table;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +15,12 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterState;
 import org.pdtoolkit.ctl.model.HotLeaders;
+import org.pdtoolkit.ctl.model.RegionStates;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.preview.RuleCheck;
 import org.pdtoolkit.ctl.tidb.TableRanges;
+import org.pdtoolkit.schedule.outage.RegionHealth;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
@@ -41,22 +44,31 @@ final class TablePlacement {
     record Hot(Region region, String kind, double rate) {}
 
     final SortedMap<Long, Share> stores = new TreeMap<>(Long::compareUnsigned);
-    final List<Finding> unhealthy = new ArrayList<>();
     final List<Hot> hot = new ArrayList<>();
 
     /** The first location label, such as {@code zone}. */
     final String zoneLabel;
 
     private final StoreLiveness liveness;
+    private final RegionStates states;
     private final RuleCheck rules;
+
+    /** The first unhealthy regions in each state. */
+    private final Map<RegionHealth.State, List<Finding>> examples =
+            new EnumMap<>(RegionHealth.State.class);
+
     private final Set<Long> tiflash = new HashSet<>();
     long unhealthyCount;
+
+    /** The number of regions without a quorum. */
+    long unavailableCount;
 
     /** The number of regions with a replica on a TiFlash store. */
     long tiflashRegions;
 
     private TablePlacement(PdClient client, TableRanges table) {
-        liveness = StoreLiveness.read(client);
+        states = RegionStates.read(client);
+        liveness = states.stores();
         Object config = client.json("get the configuration", ApiCommands.CONFIG);
         String first =
                 Json.text(Json.field(config, "replication"), "location-labels").split(",", -1)[0];
@@ -92,14 +104,17 @@ final class TablePlacement {
 
     private void add(Region region, KeySpan part) {
         List<String> problems = new ArrayList<>();
-        if (region.leader() == null) {
+        RegionHealth.State health = states.of(region).state();
+        if (health == RegionHealth.State.NO_QUORUM) {
+            unavailableCount++;
+            problems.add("has no quorum");
+        } else if (health == RegionHealth.State.NO_LEADER || region.leader() == null) {
             problems.add("has no known leader");
         }
         for (Peer peer : region.peers()) {
             boolean leads = region.leader() != null && region.leader().id() == peer.id();
             stores.merge(peer.storeId(), new Share(leads ? 1 : 0, 1), Share::plus);
-            StoreStatus store = liveness.get(peer.storeId());
-            boolean gone = store == null || store.isSilent() || store.isTombstone();
+            boolean gone = liveness.stopped(peer.storeId());
             if (gone || region.down(peer.id()) != null || region.isPending(peer.id())) {
                 String state = gone || region.down(peer.id()) != null ? "down" : "pending";
                 problems.add(
@@ -115,9 +130,18 @@ final class TablePlacement {
         if (!misplaced.isEmpty()) {
             problems.add(misplaced);
         }
-        if (!problems.isEmpty() && unhealthyCount++ < EXAMPLES_MAX) {
-            unhealthy.add(new Finding(region, String.join("; ", problems)));
+        if (!problems.isEmpty()) {
+            unhealthyCount++;
+            List<Finding> similar = examples.computeIfAbsent(health, first -> new ArrayList<>());
+            if (similar.size() < EXAMPLES_MAX) {
+                similar.add(new Finding(region, String.join("; ", problems)));
+            }
         }
+    }
+
+    /** Returns up to {@link #EXAMPLES_MAX} unhealthy regions, the worst first. */
+    List<Finding> unhealthy() {
+        return examples.values().stream().flatMap(List::stream).limit(EXAMPLES_MAX).toList();
     }
 
     Map<Rule, RuleCheck.Count> rules() {

@@ -83,6 +83,12 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
             remarks.add("Placement policy: " + SqlName.quote(info.policy()) + ".");
         }
         remarks.add(tiflash());
+        if (placement.unavailableCount > 0) {
+            remarks.add(
+                    "A part of the table is unavailable: no quorum in "
+                            + Words.count(placement.unavailableCount, "region")
+                            + ".");
+        }
         remarks.add(
                 (placement.unhealthyCount == 0
                                 ? "No unhealthy regions"
@@ -256,7 +262,7 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
     private Table unhealthy() {
         return new Table(
                 List.of("UNHEALTHY REGION", "PROBLEM", "START KEY"),
-                placement.unhealthy.stream()
+                placement.unhealthy().stream()
                         .limit(ROWS_MAX + 1)
                         .map(
                                 one ->

@@ -82,18 +82,23 @@ public final class RegionQueryEndpoints implements HttpEndpoints {
                 throw invalid("check", check, String.join(", ", RegionFilter.CHECKS));
             }
         }
-        String peers = Query.first(call, "peers");
         return new RegionFilter(
                 ids(call, "store"),
                 ids(call, "not_store"),
                 ids(call, "leader"),
-                peers.isEmpty()
-                        ? CountFilter.ANY
-                        : CountFilter.parse(peers)
-                                .orElseThrow(() -> invalid("peers", peers, CountFilter.EXPECTED)),
+                count(call, "peers"),
+                count(call, "voters"),
                 bytes(call, "min_bytes", 0),
                 bytes(call, "max_bytes", Long.MAX_VALUE),
                 checks);
+    }
+
+    private static CountFilter count(HttpCall call, String name) {
+        String text = Query.first(call, name);
+        return text.isEmpty()
+                ? CountFilter.ANY
+                : CountFilter.parse(text)
+                        .orElseThrow(() -> invalid(name, text, CountFilter.EXPECTED));
     }
 
     /** Returns the values of a parameter that may be repeated, or be a list with commas. */

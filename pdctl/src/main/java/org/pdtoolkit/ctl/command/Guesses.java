@@ -1,0 +1,71 @@
+package org.pdtoolkit.ctl.command;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import org.pdtoolkit.ctl.client.CtlException;
+
+/**
+ * Handles the commands that users know from other tools. A guess that is not a list only gets a
+ * hint.
+ */
+final class Guesses {
+    /** The commands that list without a subcommand, and have none named "list". */
+    static final Set<String> LISTS =
+            Set.of(
+                    "store",
+                    "region",
+                    "label",
+                    "audit",
+                    "certs",
+                    "context",
+                    "events",
+                    "health",
+                    "service-gc-safepoint");
+
+    private Guesses() {}
+
+    /**
+     * Drops the {@code list} of {@code store list} and the like.
+     *
+     * @throws CtlException with the right command, if the line is another likely guess
+     */
+    static String[] resolve(String[] words) {
+        int noun = CommandTree.firstWord(words);
+        if (noun < 0) {
+            return words;
+        }
+        int verb =
+                noun + 1 + CommandTree.firstWord(Arrays.copyOfRange(words, noun + 1, words.length));
+        if (verb > noun && words[verb].equals("list") && LISTS.contains(words[noun])) {
+            List<String> rest = new ArrayList<>(Arrays.asList(words));
+            rest.remove(verb);
+            return rest.toArray(new String[0]);
+        }
+        reject(words[noun]);
+        if (verb > noun) {
+            reject(words[noun].concat(" ").concat(words[verb]));
+        }
+        return words;
+    }
+
+    private static void reject(String typed) {
+        String hint =
+                switch (typed) {
+                    case "backup" -> "'pdctl snapshot save FILE' saves a backup";
+                    case "restore", "snapshot restore" ->
+                            "'pd-node snapshot restore' restores a stopped member;"
+                                    + " without a quorum, start with 'pdctl recover'";
+                    case "member remove", "member rm" ->
+                            "'pdctl member delete name NAME' removes a member";
+                    case "store drain", "store remove", "store rm", "store offline" ->
+                            "'pdctl store delete ID' drains a store for good; before a"
+                                    + " restart, use 'pdctl store maintenance begin ID'";
+                    default -> null;
+                };
+        if (hint != null) {
+            throw CtlException.usage("unknown command '" + typed + "'", hint);
+        }
+    }
+}

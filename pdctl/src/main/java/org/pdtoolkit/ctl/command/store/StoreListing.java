@@ -1,0 +1,69 @@
+package org.pdtoolkit.ctl.command.store;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.StoreStatus;
+
+/**
+ * The flags {@code --label} and {@code --sort} of {@code store}.
+ *
+ * @param selectors a store must have all labels of one of these
+ * @param order {@code null} for PD's order
+ */
+record StoreListing(List<List<Map.Entry<String, String>>> selectors, String order) {
+    static final List<String> ORDERS = List.of("leaders", "regions", "used", "free");
+
+    static StoreListing of(Invocation call) {
+        String order = call.option("--sort");
+        if (order != null && !ORDERS.contains(order)) {
+            throw CtlException.usage(
+                    "invalid --sort '" + order + "': expected " + String.join(", ", ORDERS),
+                    "for example: pdctl store --sort used");
+        }
+        return new StoreListing(
+                call.options(StoreSelection.LABEL).stream().map(StoreSelection::labels).toList(),
+                order);
+    }
+
+    boolean isPlain() {
+        return selectors.isEmpty() && order == null;
+    }
+
+    /** Returns PD's list with only the selected stores, in order. */
+    String apply(String body) {
+        if (isPlain() || !(Json.parse(body) instanceof Map<?, ?> list)) {
+            return body;
+        }
+        List<Object> stores =
+                StoreStatus.list(list).stream()
+                        .filter(this::isSelected)
+                        .sorted(
+                                Comparator.comparingLong(
+                                        store -> order == null ? 0 : -measure(store)))
+                        .map(StoreStatus::item)
+                        .toList();
+        Map<Object, Object> selected = new LinkedHashMap<>(list);
+        selected.put("count", stores.size());
+        selected.put("stores", stores);
+        return Json.pretty(selected);
+    }
+
+    private boolean isSelected(StoreStatus store) {
+        return selectors.isEmpty()
+                || selectors.stream().anyMatch(labels -> StoreSelection.has(store.info(), labels));
+    }
+
+    private long measure(StoreStatus store) {
+        return switch (order) {
+            case "leaders" -> store.leaderCount();
+            case "regions" -> store.regionCount();
+            case "used" -> store.bytes("used_size");
+            default -> store.bytes("available");
+        };
+    }
+}
