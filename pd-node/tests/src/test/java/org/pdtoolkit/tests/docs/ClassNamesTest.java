@@ -34,8 +34,10 @@ class ClassNamesTest {
                     "Authorization",
                     "PdCertificateExpiresSoon",
                     "PdChangefeedBehind",
+                    "PdClientCertificateExpired",
                     "PdGcBehind",
                     "PdNoLeader",
+                    "PdTlsFilesRefused",
                     "Remote");
 
     private static final Pattern RPC = Pattern.compile("(?m)^\\s*rpc (\\w+)");

@@ -121,11 +121,12 @@ class AlertsTest {
                         new PdEndpoints(List.of(smallUrl), Optional.of(lab.files("admin")))) {
             member.start();
             endpoints.awaitServingLeader();
-            // Requests this large exhaust the timestamps of a millisecond, and wait for the next.
-            try (TsoClient greedy = new TsoClient(endpoints, 1, 250_000)) {
-                greedy.eager().start();
+            try (TsoClient client = new TsoClient(endpoints, 1)) {
+                Files.writeString(faults, Fault.SLOW_TIMESTAMPS.name());
+                client.start();
                 prometheus.await("PdSlowTimestamps");
             }
+            Files.writeString(faults, "");
             stores.start();
             prometheus.await("PdRegionsOutgrowHeap");
             Files.writeString(faults, Fault.SLOW_REGIONS.name());

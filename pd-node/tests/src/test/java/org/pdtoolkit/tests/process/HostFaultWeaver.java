@@ -29,6 +29,7 @@ public final class HostFaultWeaver {
                 "resumeProducers",
                 SlowRegions.class);
         weave(classes, "org.pdtoolkit.pdapi.http.ClusterEndpoints", "version", Bug.class);
+        weave(classes, "org.pdtoolkit.pdapi.grpc.tso.TsoMessages", "read", SlowTimestamps.class);
         return WovenJar.flags(classes, HostFaults.class);
     }
 
@@ -83,6 +84,13 @@ public final class HostFaultWeaver {
         @Advice.OnMethodEnter
         static void enter() {
             HostFaults.failIfBuggy();
+        }
+    }
+
+    private static final class SlowTimestamps {
+        @Advice.OnMethodEnter
+        static void enter() {
+            HostFaults.delayIf("SLOW_TIMESTAMPS");
         }
     }
 }

@@ -24,6 +24,8 @@ public final class HostFaults {
         SLOW_DISK,
         /** Each batch of region heartbeats takes 200 ms. */
         SLOW_REGIONS,
+        /** Each timestamp request takes 200 ms. */
+        SLOW_TIMESTAMPS,
         /** Seven eighths of the heap are live. */
         LEAK,
         /** {@code GET /pd/api/v1/version} throws. */
