@@ -10,7 +10,6 @@ import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
@@ -111,17 +110,9 @@ public final class ConfigCommand {
     }
 
     private static void showOne(Invocation call, String key) {
-        Object all;
-        try {
-            all = Json.parse(call.client().call(request(call, "")).body());
-        } catch (CtlException e) {
-            Cancellation.check();
-            // A mistyped section is a usage error even without a server.
-            if (Setting.named(key).or(() -> Setting.of(key)).isPresent()) {
-                throw e;
-            }
-            all = Map.of();
-        }
+        // A plain word is a mistyped section, unless pdctl knows such a setting.
+        boolean mayExist = key.matches(".*[-.].*") || Setting.named(key).isPresent();
+        Object all = mayExist ? Json.parse(call.client().call(request(call, "")).body()) : Map.of();
         call.show(View.body(Json.pretty(setting(all, key))));
     }
 
