@@ -1,5 +1,7 @@
 package org.pdtoolkit.server.observe;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +17,9 @@ import org.pdtoolkit.net.tls.PresentedCertificates;
 public final class CertificateMetrics {
     private static final String CLIENTS = "pd_tls_client_certificate_expiry_timestamp_seconds";
     private static final int NAMES_MAX = 20;
+
+    /** A client that has left may have shown a new certificate to another member since. */
+    private static final Duration RECENT = Duration.ofMinutes(10);
 
     private CertificateMetrics() {}
 
@@ -48,6 +53,10 @@ public final class CertificateMetrics {
         MetricSamples samples = new MetricSamples();
         Map<String, Set<String>> subjects = new HashMap<>();
         for (PresentedCertificates.Client client : earliestFirst) {
+            if (client.connections() == 0
+                    && client.lastSeen().plus(RECENT).isBefore(Instant.now())) {
+                continue;
+            }
             String state = client.refused() ? "refused" : "accepted";
             String subject = client.certificate().subject();
             Set<String> shown = subjects.computeIfAbsent(state, first -> new HashSet<>());

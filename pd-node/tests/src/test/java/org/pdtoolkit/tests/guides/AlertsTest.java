@@ -82,8 +82,6 @@ class AlertsTest {
             try (Prometheus running =
                     new Prometheus(directory.resolve("prometheus"), lab.files("admin"), targets)) {
                 prometheus = running;
-                overloadASmallMember();
-                assertEquals(Set.of(), prometheus.firing(LASTING), "in a healthy cluster");
                 disturbMembers();
                 breakCertificates();
                 breakStores();
@@ -94,6 +92,7 @@ class AlertsTest {
                 assertOutlastATransfer(LASTING);
                 breakRecordsAndClocks();
                 killMembers();
+                overloadASmallMember();
                 assertEquals(Set.of(), prometheus.neverFired());
             }
         }
@@ -154,6 +153,7 @@ class AlertsTest {
             transfer();
         }
         prometheus.await("PdFrequentElections");
+        assertEquals(Set.of(), prometheus.firing(LASTING), "before their causes");
         lab.pdctl("member add pd4 " + lab.peerUrl(4) + " --learner");
         lab.startFourthMember();
     }
@@ -218,9 +218,9 @@ class AlertsTest {
         assertTrue(lab.put("/pd/" + cluster + "/rules/broken", new byte[] {'{'}));
         // A leader reads the records when it is elected.
         transfer();
-        for (String member : MEMBERS) {
-            lab.shiftClock(member, Duration.ofMinutes(-10));
-        }
+        long future = Instant.now().plus(Duration.ofMinutes(10)).toEpochMilli() << 18;
+        lab.call("POST", API + "admin/reset-ts", "{\"tso\":\"" + future + "\"}");
+        lab.shiftClock(lab.leader(), Duration.ofMinutes(-1));
         prometheus.await("PdClockJumpedBack", "PdInvalidRecords", "PdTimestampsAheadOfClock");
         assertOutlastATransfer(List.of("PdInvalidRecords", "PdTimestampsAheadOfClock"));
     }

@@ -186,7 +186,7 @@ class CertificateChangesTest {
         trust(old, next);
         assertEquals(0, pdctl("member reload").exitCode());
         for (String name : NAMES) {
-            write(name, valid(name, 700).buildIssuedBy(next));
+            write(name, valid(name, 850).buildIssuedBy(next));
         }
         stores.kill();
         stores.start();

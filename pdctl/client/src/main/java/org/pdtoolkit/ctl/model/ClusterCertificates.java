@@ -2,12 +2,14 @@ package org.pdtoolkit.ctl.model;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import org.pdtoolkit.ctl.client.CertificateFiles;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Probe;
@@ -77,6 +79,7 @@ public record ClusterCertificates(
         List<Entry> entries = new ArrayList<>();
         List<Problem> problems = new ArrayList<>();
         List<String> notSeen = new ArrayList<>();
+        List<MemberCertificates.Client> clients = new ArrayList<>();
         CertificateFiles.own(connection)
                 .ifPresent(
                         own ->
@@ -92,6 +95,7 @@ public record ClusterCertificates(
             String name = read.member();
             if (read.ok() && read.value().isPresent()) {
                 add(name, read.value().get(), entries, problems);
+                clients.addAll(read.value().get().clients());
             } else if (read.ok()) {
                 notSeen.add(
                         name
@@ -101,6 +105,10 @@ public record ClusterCertificates(
                 notSeen.add(
                         name + " did not report its certificates: " + read.failure().getMessage());
             }
+        }
+        for (MemberCertificates.Client client : withoutReplaced(clients)) {
+            entries.add(
+                    entry(client.certificate(), Kind.CLIENT, client.address(), client.refused()));
         }
         for (MemberStates.Member member : states.reachable()) {
             presentedBy(member, entries)
@@ -153,15 +161,32 @@ public record ClusterCertificates(
                     .filter(text -> !port.restartProblems().contains(text))
                     .forEach(text -> problems.add(new Problem(name, text, false)));
         }
-        view.clients()
-                .forEach(
-                        client ->
-                                entries.add(
-                                        entry(
-                                                client.certificate(),
-                                                Kind.CLIENT,
-                                                client.address(),
-                                                client.refused())));
+    }
+
+    /** A client may have shown its new certificate to only some of the members. */
+    private static List<MemberCertificates.Client> withoutReplaced(
+            List<MemberCertificates.Client> clients) {
+        Map<List<?>, CertificateSummary> newest = new HashMap<>();
+        for (MemberCertificates.Client client : clients) {
+            newest.merge(
+                    identity(client),
+                    client.certificate().summary(),
+                    BinaryOperator.maxBy(Comparator.comparing(CertificateSummary::expires)));
+        }
+        return clients.stream()
+                .filter(
+                        client -> {
+                            CertificateSummary own = client.certificate().summary();
+                            CertificateSummary best = newest.get(identity(client));
+                            return own.fingerprint().equals(best.fingerprint())
+                                    || own.expires().equals(best.expires());
+                        })
+                .toList();
+    }
+
+    private static List<?> identity(MemberCertificates.Client client) {
+        CertificateSummary certificate = client.certificate().summary();
+        return List.of(certificate.subject(), certificate.hosts(), client.address());
     }
 
     private static Entry entry(
