@@ -54,6 +54,7 @@ class TlsGuideTest {
             host.run("cmp tls/tidb1.pem /etc/tikv/tls/tidb1.pem");
 
             guide.run("Replace the CA");
+            host.run("pdctl ping --cert new/prometheus.pem --key new/prometheus-key.pem");
             host.await("test $(pdctl certs --jq '[.certificates[].issuer] | unique | length') = 1");
             String old = "pdctl ping --cert tls/admin.pem --key tls/admin-key.pem";
             assertTrue(host.attempt(old).output().contains("not signed by the cluster's CA"));
