@@ -13,13 +13,13 @@ import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.observe.HealthChecks;
 import org.pdtoolkit.net.observe.MetricRegistry;
-import org.pdtoolkit.net.observe.MetricsPage;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
+import org.pdtoolkit.net.rest.MetricsPage;
 import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.BackgroundPool;
@@ -137,7 +137,7 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
 
     private CompletionStage<HttpReply> metrics(HttpCall call, List<String> variables) {
         return background
-                .submit(() -> MetricsPage.reply(call, metrics))
+                .submit(() -> MetricsPage.reply(call, metrics.scrape()))
                 .exceptionally(EtcdEndpoints::unlessTooMany);
     }
 

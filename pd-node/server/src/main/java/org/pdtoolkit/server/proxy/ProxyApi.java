@@ -5,10 +5,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.pdtoolkit.net.observe.MetricRegistry;
-import org.pdtoolkit.net.observe.MetricsPage;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.net.rest.MetricsPage;
 
 /**
  * Handles the proxy's HTTP/1.1 requests. It serves its endpoint list and its metrics itself, and
@@ -47,7 +47,7 @@ final class ProxyApi implements HttpHandler {
         }
         if (get && call.rawPath().equals("/metrics")) {
             return CompletableFuture.supplyAsync(
-                    () -> MetricsPage.reply(call, metrics), background);
+                    () -> MetricsPage.reply(call, metrics.scrape()), background);
         }
         if (!call.target().startsWith("/")) {
             return CompletableFuture.completedFuture(ProxyReplies.badRequest());

@@ -1,4 +1,4 @@
-package org.pdtoolkit.net.observe;
+package org.pdtoolkit.net.rest;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,9 +18,9 @@ public final class MetricsPage {
 
     private MetricsPage() {}
 
-    /** Scrapes the registry. Too slow for an event loop. */
-    public static HttpReply reply(HttpCall call, MetricRegistry metrics) {
-        byte[] page = metrics.scrape().getBytes(StandardCharsets.UTF_8);
+    /** Returns the response for a scrape. Too slow for an event loop. */
+    public static HttpReply reply(HttpCall call, String metrics) {
+        byte[] page = metrics.getBytes(StandardCharsets.UTF_8);
         if (!GZIP.matcher(call.field("Accept-Encoding").orElse("")).find()) {
             return HttpReply.of(200, TYPE, page);
         }

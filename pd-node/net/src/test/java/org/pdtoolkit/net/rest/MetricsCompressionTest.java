@@ -1,4 +1,4 @@
-package org.pdtoolkit.net.observe;
+package org.pdtoolkit.net.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -30,7 +30,7 @@ class MetricsCompressionTest {
                     notgzip              | false
                     """)
     void thePageIsCompressedOnlyOnRequest(String accepted, boolean compressed) throws IOException {
-        MetricRegistry metrics = new MetricRegistry().gauge("a", "A gauge.", () -> 1);
+        String metrics = "pd_raft_term 1\n";
         HttpReply reply =
                 MetricsPage.reply(
                         new HttpCall(
@@ -45,6 +45,6 @@ class MetricsCompressionTest {
                 compressed, reply.fields().contains(new HttpField("Content-Encoding", "gzip")));
         InputStream body = new ByteArrayInputStream(reply.body());
         byte[] page = (compressed ? new GZIPInputStream(body) : body).readAllBytes();
-        assertEquals(metrics.scrape(), new String(page, StandardCharsets.UTF_8));
+        assertEquals(metrics, new String(page, StandardCharsets.UTF_8));
     }
 }
