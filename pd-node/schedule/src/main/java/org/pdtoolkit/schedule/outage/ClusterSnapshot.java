@@ -12,7 +12,6 @@ import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.operator.Step;
 import org.pdtoolkit.schedule.option.Setting;
-import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment;
@@ -72,7 +71,7 @@ public final class ClusterSnapshot {
     /** Like {@link #okToStop(Collection)}, and fills {@link OutageVerdict#unconfirmed}. */
     public OutageVerdict okToStop(Collection<Long> stores, long heardWithinMillis) {
         OutageCheck check = new OutageCheck(facts, stores, heardWithinMillis);
-        scan(check);
+        check.addInAnyOrder(regions);
         return check.verdict();
     }
 
@@ -81,10 +80,5 @@ public final class ClusterSnapshot {
         ToleranceCheck check = new ToleranceCheck(facts, locationLabels);
         check.addInAnyOrder(regions);
         return check.result();
-    }
-
-    private void scan(RegionSink sink) {
-        regions.iterator(KeySpan.ALL)
-                .forEachRemaining(region -> sink.add(region, regions.reported(region)));
     }
 }

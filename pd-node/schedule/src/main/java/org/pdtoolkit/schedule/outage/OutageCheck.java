@@ -12,10 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
@@ -38,7 +41,19 @@ public final class OutageCheck extends RegionSink {
     private static final class Tally {
         private long count;
         private final SortedSet<Long> stores = new TreeSet<>(Long::compareUnsigned);
-        private final List<OutageVerdict.Example> examples = new ArrayList<>();
+
+        /** The examples with the lowest start keys. */
+        private final TreeMap<Bytes, OutageVerdict.Example> examples = new TreeMap<>();
+
+        void add(Bytes start, Supplier<OutageVerdict.Example> example) {
+            count++;
+            if (examples.size() < EXAMPLES_MAX || start.compareTo(examples.lastKey()) < 0) {
+                examples.put(start, example.get());
+            }
+            if (examples.size() > EXAMPLES_MAX) {
+                examples.pollLastEntry();
+            }
+        }
     }
 
     private final ClusterFacts facts;
@@ -112,7 +127,7 @@ public final class OutageCheck extends RegionSink {
                                                 OutageVerdict.storeNames(tally.stores)),
                                         tally.count,
                                         List.copyOf(tally.stores),
-                                        tally.examples)));
+                                        List.copyOf(tally.examples.values()))));
         return new OutageVerdict(
                 sorted(stopping),
                 regions,
@@ -165,14 +180,11 @@ public final class OutageCheck extends RegionSink {
 
     @Override
     void onHole(KeySpan hole) {
-        Tally tally = tally(Cause.KEY_RANGE_HOLE);
-        if (tally.count++ < EXAMPLES_MAX) {
-            HexFormat hex = HexFormat.of().withUpperCase();
-            String from = hex.formatHex(hole.start().toArray());
-            String until = hex.formatHex(hole.end().toArray());
-            tally.examples.add(
-                    new OutageVerdict.Example(0, "keys \"" + from + "\" to \"" + until + "\""));
-        }
+        HexFormat hex = HexFormat.of().withUpperCase();
+        String from = hex.formatHex(hole.start().toArray());
+        String until = hex.formatHex(hole.end().toArray());
+        String keys = "keys \"" + from + "\" to \"" + until + "\"";
+        tally(Cause.KEY_RANGE_HOLE).add(hole.start(), () -> new OutageVerdict.Example(0, keys));
     }
 
     @Override
@@ -393,9 +405,7 @@ public final class OutageCheck extends RegionSink {
                 }
             }
         }
-        if (tally.count++ < EXAMPLES_MAX) {
-            tally.examples.add(new OutageVerdict.Example(region.id(), describe(peers)));
-        }
+        tally.add(region.startKey(), () -> new OutageVerdict.Example(region.id(), describe(peers)));
     }
 
     /** Lists the peers by store, such as {@code 1 up, 3 to stop, 5 silent, 7 up (learner)}. */

@@ -10,15 +10,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.MaintenanceTracker;
 import org.pdtoolkit.schedule.operator.OperatorController;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.replication.DrState;
 import org.pdtoolkit.schedule.replication.DrStatus;
@@ -64,6 +67,23 @@ class OutageCheckTest {
         List<String> warnings = snapshot().okToStop(List.of(1L)).warnings();
         assertEquals(1, warnings.size());
         assertTrue(warnings.get(0).startsWith("store 99 is unregistered"), warnings::toString);
+    }
+
+    @Test
+    void theExamplesAreTheFirstRegionsInKeyOrder() {
+        int count = 3 * OutageCheck.EXAMPLES_MAX;
+        for (int i = 0; i < count; i++) {
+            KeySpan keys = new KeySpan(Bytes.ofLong(i), Bytes.ofLong(i + 1L));
+            cluster.regions().put(Fixture.region(1_000 - i, "1*,2").toBuilder().span(keys).build());
+        }
+
+        OutageVerdict.Problem problem =
+                snapshot().okToStop(List.of(1L)).accepting(Cause.KEY_RANGE_HOLE).problems().get(0);
+
+        assertEquals(count, problem.count());
+        assertEquals(
+                LongStream.range(0, OutageCheck.EXAMPLES_MAX).mapToObj(i -> 1_000 - i).toList(),
+                problem.examples().stream().map(OutageVerdict.Example::region).toList());
     }
 
     @Test
