@@ -50,7 +50,7 @@ class ChangePreviewTest {
                 .on(API + "stores/limit", 200, "{}")
                 .on(API + "schedulers", 200, "[]")
                 .on(API + "checker/rule", 200, "{\"paused\":false}")
-                .on(API + "regions/range-holes", 200, "{\"count\":0}")
+                .on(API + "regions/range-holes", 200, "null")
                 .on(
                         API + "regions/key?key=&limit=10240",
                         200,
@@ -124,6 +124,15 @@ class ChangePreviewTest {
         Cli cli = Cli.run(line("--dry-run config placement-rules save --in " + file));
 
         assertTrue(cli.out().contains("rule x/r cannot be satisfied"), cli.out() + cli.err());
+    }
+
+    @Test
+    void aKeyRangeWithoutARegionIsNotCountedAsSafe() {
+        String[] verdict = line("--dry-run store delete 4 --jq .forecast.verdict");
+        pd.on(API + "regions/range-holes", 200, "[[\"6D\",\"74\"]]");
+
+        assertEquals("\"finishes\"\n", Cli.run(verdict).out());
+        assertEquals("\"unknown\"\n", Cli.run(verdict).out());
     }
 
     @Test

@@ -48,7 +48,7 @@ class DoctorTest {
         responses.put("/metrics", METRICS);
         responses.put("/health?serializable=true", "{'health':'true'}");
         responses.put("config", "{}");
-        responses.put("gc/safepoint", "{}");
+        responses.put("gc/safepoint", "{'gc_safe_point':0,'service_gc_safe_points':null}");
         responses.put("config/schedule", "{'low-space-ratio':0.8}");
         responses.put("config/replicate", "{'max-replicas':3}");
         responses.put(
@@ -59,7 +59,10 @@ class DoctorTest {
         responses.put("schedulers?status=paused&timestamp=true", "null");
         responses.put("stores/limit", "{}");
         responses.put("operators", "[]");
-        responses.put("stores/fault-tolerance", "{}");
+        responses.put(
+                "stores/fault-tolerance",
+                "{'regions':0,'unavailable_regions':0,'unreported_regions':0,'holes':0,"
+                        + "'levels':[]}");
         responses.put("regions/range-holes", "null");
         for (String list :
                 List.of(
@@ -362,8 +365,10 @@ class DoctorTest {
     void showsABlockedLogAndRecentlyDroppedLines(int blockedMillis, int minutes, String found) {
         responses.put(
                 "admin/failures",
-                "{'log':{'blocked_ms':%d,'dropped_lines':3,'last_drop_time':'%s'}}"
-                        .formatted(blockedMillis, Instant.now().minusSeconds(60L * minutes)));
+                "{'internal_errors':[],'invalid_records':[],"
+                        + "'log':{'blocked_ms':%d,'dropped_lines':3,'last_drop_time':'%s'}}"
+                                .formatted(
+                                        blockedMillis, Instant.now().minusSeconds(60L * minutes)));
 
         assertEquals(found, problems(doctor()));
     }
@@ -415,7 +420,7 @@ class DoctorTest {
         String list = responses.get(path).replace("'region_count':1", full);
         responses.put(path, list.replaceFirst(full, "'region_count':0"));
         responses.put("config/rules", "[{}]");
-        responses.put("stats/region", "{}");
+        responses.put("stats/region", "{'count':0}");
         responses.put("stores/limit", "{'1':{'add-peer':15}}");
         String progress = "store 1 has 0% of its share, with 3.0 GiB left to move";
         String out = doctor("-o", "tsv").out();
@@ -499,7 +504,9 @@ class DoctorTest {
 
     @Test
     void anInternalErrorKeepsTheTableAndDebugPrintsItsStack() {
-        responses.put("admin/failures", "{'internal_errors':[{'last_time':'never'}]}");
+        responses.put(
+                "admin/failures",
+                "{'internal_errors':[{'last_time':'never'}],'invalid_records':[]}");
 
         Cli cli = doctor("--debug");
 
@@ -575,7 +582,14 @@ class DoctorTest {
         byte[] request = new byte[8192];
         assertTrue(socket.getInputStream().read(request) > 0);
         String date = "Date: Fri, 31 Dec 1999 23:59:59 GMT\r\n";
-        String answer = "HTTP/1.1 200 OK\r\n" + date + "Content-Length: 2\r\n\r\n{}";
+        String body = "{\"members\":[],\"internal_errors\":[],\"invalid_records\":[]}";
+        String answer =
+                "HTTP/1.1 200 OK\r\n"
+                        + date
+                        + "Content-Length: "
+                        + body.length()
+                        + "\r\n\r\n"
+                        + body;
         socket.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
     }
 

@@ -18,7 +18,9 @@ class EventsTest {
     private static final String MOVE = "move {y} (kind:a, region:6(1, 2), z)";
 
     private static String stores(String state) {
-        return "{\"stores\":[{\"store\":{\"id\":4,\"state_name\":\"" + state + "\"}}]}";
+        return "{\"stores\":[{\"store\":{\"id\":4,\"state_name\":\""
+                + state
+                + "\"},\"status\":{\"leader_count\":0,\"region_count\":0}}]}";
     }
 
     private static String ended(String operator, String how, String time) {

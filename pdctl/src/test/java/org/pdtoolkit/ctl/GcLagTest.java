@@ -26,7 +26,8 @@ class GcLagTest {
 
     GcLagTest() {
         MemberChangesTest.cluster(pd, "v");
-        pd.get("v1/stores?state=0&state=1&state=2", "{}").on("Range", call -> call.reply(proto()));
+        pd.get("v1/stores?state=0&state=1&state=2", "{\"stores\":[]}")
+                .on("Range", call -> call.reply(proto()));
         states(proto());
     }
 

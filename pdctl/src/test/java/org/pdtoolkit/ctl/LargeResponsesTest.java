@@ -50,7 +50,11 @@ class LargeResponsesTest {
                         .collect(Collectors.joining(",", "{", "}"));
         pd.on(API + "members", 200, "{}")
                 .on(API + "health", 200, "[]")
-                .on(API + "stores", 200, "{\"stores\":[{\"store\":{\"id\":1}}]}")
+                .on(
+                        API + "stores",
+                        200,
+                        "{\"stores\":[{\"store\":{\"id\":1},"
+                                + "\"status\":{\"leader_count\":0,\"region_count\":0}}]}")
                 .on(API + "hotspot/stores", 200, "{}")
                 .on(API + "operators", 200, "[]")
                 .on(API + "regions/count", 200, "{\"count\":1}")

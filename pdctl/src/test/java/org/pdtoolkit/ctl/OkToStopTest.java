@@ -39,7 +39,8 @@ class OkToStopTest {
             all.add(
                     ("{'store':{'id':%d,'address':'h%1$d:1','state_name':'%s','last_heartbeat':"
                                     + "%d000000000,'labels':[{'key':'%s','value':'%s'}]},"
-                                    + "'status':{'capacity':'1TiB'}}")
+                                    + "'status':{'capacity':'1TiB',"
+                                    + "'available':'900GiB','region_count':0}}")
                             .formatted(
                                     id,
                                     id == 5 ? "Disconnected" : "Up",

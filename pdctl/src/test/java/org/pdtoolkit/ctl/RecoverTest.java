@@ -293,7 +293,8 @@ class RecoverTest {
     void followsAnUnsafeRecovery(String info, String expected) {
         String stores =
                 """
-                {"stores":[{"store":{"id":1,"state_name":"Up"},"status":{"capacity":"1GiB"}},
+                {"stores":[{"store":{"id":1,"state_name":"Up"},
+                 "status":{"capacity":"1GiB","available":"1GiB","region_count":0}},
                 {"store":{"id":2,"state_name":"Tombstone"},"status":{"region_count":1}}]}""";
         up("a", "5 60 60 follower")
                 .on(SHOW, 200, "[{\"info\":\"" + info + "\"}]")

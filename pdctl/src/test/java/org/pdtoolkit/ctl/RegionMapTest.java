@@ -38,7 +38,7 @@ class RegionMapTest {
     }
 
     private static String region(String key, int store, int size, int flow) {
-        return "{\"id\":7,\"start_key\":\""
+        return "{\"id\":7,\"end_key\":\"\",\"start_key\":\""
                 + key
                 + "\",\"epoch\":{\"version\":1},\"peers\":[{\"id\":8,\"store_id\":1},"
                 + "{\"id\":9,\"store_id\":2}],\"leader\":{\"id\":8,\"store_id\":"

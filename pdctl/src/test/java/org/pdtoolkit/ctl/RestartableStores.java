@@ -56,6 +56,8 @@ final class RestartableStores implements AutoCloseable {
                     case "GET stores/maintenance" -> list();
                     case "POST stores/maintenance" -> begin(exchange);
                     case "DELETE stores/maintenance" -> end(exchange.getRequestURI().getQuery());
+                    case "GET config/replication-mode" -> "{\"replication-mode\":\"majority\"}";
+                    case "GET regions/store/1", "GET regions/store/2" -> "{\"regions\":[]}";
                     default -> "{}";
                 };
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
@@ -73,7 +75,8 @@ final class RestartableStores implements AutoCloseable {
                 """
                 {"store":{"id":%d,"address":%s,"state_name":"Up","start_timestamp":%d,
                 "last_heartbeat":%d,"labels":[{"key":"zone","value":"z1"},
-                {"key":"k8s.io/a-b","value":"$HOME"}]},"status":{"is_busy":%b}}""",
+                {"key":"k8s.io/a-b","value":"$HOME"}]},"status":{"is_busy":%b,
+                "capacity":"1TiB","available":"1TiB","leader_count":0,"region_count":0}}""",
                 id,
                 Json.compact(ADDRESS + ":2016" + id),
                 100 + (Files.exists(restarts) ? Files.size(restarts) : 0),
@@ -82,8 +85,16 @@ final class RestartableStores implements AutoCloseable {
     }
 
     private String verdict() {
-        String problem = "{\"cause\":\"" + cause + "\",\"message\":\"because " + cause + "\"}";
-        return "{\"store_ids\":[1],\"problems\":[" + (cause.isEmpty() ? "" : problem) + "]}";
+        String problem =
+                "{\"count\":1,\"store_ids\":[],\"cause\":\""
+                        + cause
+                        + "\",\"message\":\"because "
+                        + cause
+                        + "\"}";
+        return "{\"regions\":1,\"affected_regions\":1,\"unconfirmed_store_ids\":[],"
+                + "\"store_ids\":[1],\"problems\":["
+                + (cause.isEmpty() ? "" : problem)
+                + "]}";
     }
 
     private String list() {

@@ -57,9 +57,14 @@ class SchemaTest {
                 .on(API + "members", 200, Bodies.members("pd2").replaceFirst("\\{", "{" + LOCAL))
                 .on(API + "health", 200, health.formatted(pd.url()))
                 .on(API + "ping", 200, "")
-                .on("GET " + StoreStatus.PATH, 200, "{\"stores\":[{\"store\":{\"id\":1}}]}")
+                .on(
+                        "GET " + StoreStatus.PATH,
+                        200,
+                        "{\"stores\":[{\"store\":{\"id\":1,\"state_name\":\"Down\"},"
+                                + "\"status\":{\"capacity\":\"1GiB\",\"available\":\"1GiB\","
+                                + "\"region_count\":0}}]}")
                 .on(API + "regions/key?key=&limit=10240", 200, "{\"regions\":[{\"id\":7}]}")
-                .on(API + "config/replication-mode", 200, "{}")
+                .on(API + "config/replication-mode", 200, "{\"replication-mode\":\"majority\"}")
                 .on(API + "schedulers", 200, "[]")
                 .on(API + "operators", 200, "[]")
                 .on(API + "config/temporary", 200, "[{\"name\":\"a\",\"value\":\"0\"}]")

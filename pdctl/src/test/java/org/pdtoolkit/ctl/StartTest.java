@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs pdctl as a separate process to test class loading and real standard streams. */
@@ -97,6 +99,7 @@ class StartTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux: /proc")
     void aClosedInputIsNoScript() throws Exception {
         // Start pdctl with standard input closed. The JVM then reuses descriptor 0 for one of its
         // own files, which pdctl must not run as a script.

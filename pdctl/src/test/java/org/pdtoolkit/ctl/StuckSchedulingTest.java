@@ -29,13 +29,13 @@ class StuckSchedulingTest {
         }
         Stream.of(
                         "config/schedule",
-                        "regions/count",
                         "hotspot/stores",
                         "hotspot/regions/write",
                         "hotspot/regions/read")
                 .forEach(path -> pages.put(path, "{}"));
         Stream.of("miss", "down", "extra")
-                .forEach(kind -> pages.put("regions/check/" + kind + "-peer", "{}"));
+                .forEach(kind -> pages.put("regions/check/" + kind + "-peer", "{\"count\":0}"));
+        pages.put("regions/count", "{\"count\":0}");
         pages.put(
                 "members", Bodies.members("pd1").replaceAll("http://[^\"]*", PdServer.unusedUrl()));
         pages.put(REPLICATED, "\"REPLICATED\"");
@@ -50,7 +50,8 @@ class StuckSchedulingTest {
                     {"store":{"id":%s,"state_name":"%s","last_heartbeat":1700000000000000000,\
                     "address":"tikv-%1$s.example.com:20160",\
                     "labels":[{"key":"zone","value":"z%1$s"},{"key":"host","value":"host-%1$s"}]},\
-                    "status":{"capacity":"1GiB","available":"1.5KiB","used_size":"2MiB",\
+                    "status":{"leader_count":0,"capacity":"1GiB",\
+                "available":"1.5KiB","used_size":"2MiB",\
                     "region_count":8}}"""
                             .formatted(id, states[id - 1]);
             pages.put("store/" + id, store);

@@ -22,7 +22,8 @@ import org.pdtoolkit.ctl.client.Json;
 class TableTest {
     private static final String ONE_REGION =
             """
-            pd /pd/api/v1/regions/key?key= 200 {"regions":[{"id":2,"start_key":"",%s}]}""";
+            pd /pd/api/v1/regions/key?key= 200 \
+            {"regions":[{"id":2,"start_key":"","end_key":"",%s}]}""";
     private static final String HOT =
             """
             pd /pd/api/v1/hotspot/regions/write 200 {"as_leader":{"1":{"statistics":\

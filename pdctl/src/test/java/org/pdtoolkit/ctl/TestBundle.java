@@ -33,7 +33,8 @@ final class TestBundle {
         writer = new BundleWriter(bytes, TIME, endpoints, redacted);
         String store =
                 "{'store':{'id':%d,'address':'h%1$d:1','state_name':'Up',"
-                        + "'last_heartbeat':1700000000000000000},'status':{'capacity':'1TiB'}}";
+                        + "'last_heartbeat':1700000000000000000},'status':{'capacity':'1TiB',"
+                        + "'available':'900GiB','leader_count':0,'region_count':0}}";
         on(API + "members", 200, Bodies.members("pd1"));
         on(
                 StoreStatus.PATH,

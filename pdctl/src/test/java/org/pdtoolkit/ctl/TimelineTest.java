@@ -248,6 +248,26 @@ class TimelineTest {
     }
 
     @Test
+    void aLostQuorumNamesTheTablesThatShareTheRegion() throws IOException {
+        members(pd2.url());
+        replicatedData(200);
+        try (RecordedTidb tidb = new RecordedTidb(line -> line)) {
+            String start = RegionScan.hex(TableKeys.table(tidb.id("orders")).start());
+            String ranges = ",\"ranges\":[{\"start_key\":\"" + start + "\",\"end_key\":\"\"}]}";
+            String event = event(40, "quorum", "lost quorum", 4).replaceFirst("}\\s*$", ranges);
+            pd2.on(EVENTS, 200, page("pd2", "", "", event));
+
+            String out =
+                    run("events --kind quorum --names --tidb " + tidb.tidb.hostAndPort() + HOUR)
+                            .out();
+
+            assertTrue(
+                    out.contains("(shop.orders, shop.") && out.contains("maybe other tables)"),
+                    out);
+        }
+    }
+
+    @Test
     void aMemberThatDidNotLeadLeavesNoGap() {
         members(pd2.url(), PdServer.unusedUrl());
         histories();

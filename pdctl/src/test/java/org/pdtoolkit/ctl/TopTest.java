@@ -50,7 +50,7 @@ class TopTest {
             stores.append(id == 1 ? "" : ",").append("{\"store\":{\"id\":").append(id);
             stores.append(",\"state_name\":\"").append(id == 29 ? "Down" : "Up");
             stores.append("\"},\"status\":{\"capacity\":\"100GiB\",\"available\":\"25GiB\",");
-            stores.append("\"leader_count\":").append(id).append("}}");
+            stores.append("\"region_count\":0,\"leader_count\":").append(id).append("}}");
         }
         String hot =
                 "{\"as_leader\":{\"4\":{\"statistics\":[{\"region_id\":77,\"store_id\":4,"
@@ -65,11 +65,14 @@ class TopTest {
                         200,
                         "[\"merge-region {x} (kind:a, region:5(1, 2), z)\"]")
                 .on(API + "regions/count", gate, 200, "{\"count\":1234567}")
-                .on("GET " + StoreStatus.PATH, 200, "{}")
+                .on("GET " + StoreStatus.PATH, 200, "{\"stores\":[]}")
                 .on(
                         API + "stores/fault-tolerance",
                         200,
-                        "{\"levels\":[{\"name\":\"store\",\"survives\":1}]}")
+                        """
+                        {"regions":1,"unavailable_regions":0,"unreported_regions":0,"holes":0,
+                         "levels":[{"name":"store","domains":30,"survives":1,"risks":[],
+                         "unlabeled_store_ids":[]}]}""")
                 .on(API + "config/schedule", 200, "{}")
                 .on(API + "schedulers", 200, "[]");
     }

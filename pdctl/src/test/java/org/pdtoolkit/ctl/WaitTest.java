@@ -19,7 +19,9 @@ class WaitTest {
     }
 
     private static String store(String state) {
-        return "{\"store\":{\"id\":4,\"state_name\":\"" + state + "\"}}";
+        return "{\"store\":{\"id\":4,\"state_name\":\""
+                + state
+                + "\"},\"status\":{\"region_count\":0}}";
     }
 
     @Test
@@ -37,7 +39,7 @@ class WaitTest {
     @Test
     void saysWhatIsMissingWhenTheTimeIsOver() {
         pd.on("GET /pd/api/v1/operators", 200, "[\"x\",\"y\"]")
-                .on("GET " + StoreStatus.PATH, 200, "{}");
+                .on("GET " + StoreStatus.PATH, 200, "{\"stores\":[]}");
 
         Cli cli = Cli.run("-u", pd.url(), "wait", "idle", "--limit", "10ms");
 

@@ -10,6 +10,7 @@ import java.util.Set;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -97,14 +98,16 @@ public final class CheckReport implements TableView, NamedView {
         }
     }
 
-    /** Reports a check that could not run. */
+    /** Reports a check that could not run. It fails if a response could not be understood. */
     public void notChecked(String check, CtlException why) {
-        warning(
+        add(
                 check,
+                why.is(Reason.INVALID_RESPONSE) ? Verdict.FAILED : Verdict.WARNING,
                 "not checked: " + why.getMessage(),
                 why.hint().isEmpty() || why.exit() == ExitCode.UNKNOWN_OUTCOME
                         ? "run " + commandName + " again"
-                        : why.hint());
+                        : why.hint(),
+                List.of());
     }
 
     /** Runs a check. A failure in it becomes a finding, so that the other checks still run. */

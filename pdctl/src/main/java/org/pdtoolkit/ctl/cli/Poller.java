@@ -34,21 +34,16 @@ public record Poller(PdClient client, Duration limit, Consumer<String> progress)
     public static CommandNode withLimit(CommandNode node, String description) {
         return node.add(
                 new CommandNode.Flag(
-                        List.of(WAIT, LIMIT),
+                        List.of(LIMIT, WAIT),
                         "TIME",
                         description,
                         List.of("1m", "10m", "1h"),
                         false));
     }
 
-    /** Returns the value of {@code --wait} as typed, or {@code null}. */
-    public static String typedLimit(Invocation call) {
-        return call.option(WAIT) == null ? call.option(LIMIT) : call.option(WAIT);
-    }
-
     /** Returns the value of {@code --wait}. */
     public static Duration limit(Invocation call, Duration byDefault) {
-        String limit = typedLimit(call);
+        String limit = call.option(WAIT);
         return limit == null ? byDefault : Durations.parse(WAIT, limit, WAIT_MAX);
     }
 

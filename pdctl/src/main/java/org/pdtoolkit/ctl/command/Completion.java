@@ -79,7 +79,7 @@ public final class Completion {
             addValues(words, CompletionValues.values(spec, open), names);
         } else if (begun.startsWith("-")) {
             for (OptionSpec option : spec.options()) {
-                words.add(new Suggestion(option.longestName(), option.description()[0]));
+                words.add(new Suggestion(FullParser.name(option), option.description()[0]));
             }
         } else {
             // Until something is typed, dozens of ids would hide the subcommands.

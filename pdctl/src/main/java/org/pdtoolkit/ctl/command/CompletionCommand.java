@@ -67,7 +67,7 @@ final class CompletionCommand {
         }
         List<String> flags = new ArrayList<>();
         for (OptionSpec option : spec.options()) {
-            flags.add(option.longestName());
+            flags.add(FullParser.name(option));
         }
         text.append("        '").append(pattern(spec)).append("')\n");
         text.append("            words='").append(String.join(" ", words)).append("'\n");

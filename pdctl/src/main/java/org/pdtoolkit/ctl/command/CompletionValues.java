@@ -43,7 +43,7 @@ final class CompletionValues {
      * applies to all commands.
      */
     private static List<String> fromTable(CommandSpec spec, ArgSpec arg) {
-        String name = arg instanceof OptionSpec option ? option.longestName() : arg.paramLabel();
+        String name = arg instanceof OptionSpec option ? FullParser.name(option) : arg.paramLabel();
         for (String path = HelpPage.path(spec); ; path = path.substring(0, path.lastIndexOf(' '))) {
             List<String> values = TABLE.get((path + " " + name).strip());
             if (values != null) {

@@ -31,7 +31,7 @@ final class FishCompletion {
         }
         List<String> flags = new ArrayList<>();
         for (OptionSpec option : spec.options()) {
-            flags.add(option.longestName() + "\t" + option.description()[0]);
+            flags.add(FullParser.name(option) + "\t" + option.description()[0]);
         }
         String indent = INDENT + "    ";
         text.append(INDENT).append("case ").append(quoted(CompletionCommand.pattern(spec)));

@@ -86,7 +86,7 @@ final class FullParser {
                 path.add(level.commandSpec().name());
             }
             for (OptionSpec option : level.matchedOptionsSet()) {
-                flags.computeIfAbsent(option.longestName(), name -> new ArrayList<>())
+                flags.computeIfAbsent(name(option), name -> new ArrayList<>())
                         .addAll(option.arity().max() == 0 ? List.of("") : option.stringValues());
             }
         }
@@ -118,5 +118,11 @@ final class FullParser {
                     "'" + path + "' needs a subcommand; expected " + UsageErrors.childrenOf(spec),
                     "'pdctl help " + path + "' describes the subcommands");
         };
+    }
+
+    /** Returns the name that {@link CommandNode.Flag#name} has, which need not be the longest. */
+    static String name(OptionSpec option) {
+        String[] names = option.names();
+        return names[names.length - 1];
     }
 }

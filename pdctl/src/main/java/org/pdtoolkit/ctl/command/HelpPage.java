@@ -29,7 +29,7 @@ public final class HelpPage {
         String path = path(spec);
         for (OptionSpec option : ownFlags(spec)) {
             if (!path.isEmpty()) {
-                text.append(" [").append(option.longestName());
+                text.append(" [").append(FullParser.name(option));
                 text.append(option.arity().max() == 0 ? "" : " " + option.paramLabel());
                 text.append(']');
             }

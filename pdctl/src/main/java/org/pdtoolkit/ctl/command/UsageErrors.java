@@ -42,7 +42,7 @@ final class UsageErrors {
         if (e instanceof MissingParameterException missing && !missing.getMissing().isEmpty()) {
             ArgSpec arg = missing.getMissing().get(0);
             if (arg.isOption()) {
-                String name = ((OptionSpec) arg).longestName();
+                String name = FullParser.name((OptionSpec) arg);
                 return CtlException.usage(
                         name + " needs a value: " + name + " " + arg.paramLabel(), help);
             }

@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.ReplicationStatus;
@@ -186,7 +186,7 @@ final class LocalForecast {
     }
 
     private int holes() {
-        return (int) JsonNumbers.unsigned(get("the range holes", "regions/range-holes"), "count");
+        return list("the range holes", "regions/range-holes").size();
     }
 
     private ClusterStatus status(ClusterModel model) {
@@ -214,8 +214,7 @@ final class LocalForecast {
         }
         Checker checker = ClusterStatus.repairer(model.cluster);
         boolean paused =
-                Boolean.TRUE.equals(
-                        Json.field(get("the checker", "checker/" + checker.text()), "paused"));
+                Fields.flagOrFalse(get("the checker", "checker/" + checker.text()), "paused");
         String balancer = SchedulerType.BALANCE_REGION.text();
         return new ClusterStatus(
                 all,
@@ -229,6 +228,6 @@ final class LocalForecast {
     }
 
     private List<?> list(String what, String path) {
-        return Json.items(get(what, path));
+        return Fields.items(get(what, path));
     }
 }

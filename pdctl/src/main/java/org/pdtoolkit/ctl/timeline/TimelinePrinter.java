@@ -38,6 +38,7 @@ public final class TimelinePrinter {
     private static final int LIMIT_MAX = 100_000;
     private static final int SPLIT_KEYS_SHOWN_MAX = 3;
     private static final int TABLES_SHOWN_MAX = 3;
+    private static final int TABLE_LOOKUPS_MAX = 16;
     private static final int KIND_WIDTH = "operator".length();
 
     private final Invocation call;
@@ -147,7 +148,7 @@ public final class TimelinePrinter {
     public static String text(TimelineEvent event, TableNames names) {
         List<TimelineEvent.KeyRange> ranges = event.ranges();
         if (!event.kind().equals("split") || ranges.size() < 3) {
-            String tables = names.isOn() ? tables(ranges, names) : "";
+            String tables = names.isOn() ? tables(event, names) : "";
             String text = names.text(event.text());
             return text.contains(tables) ? text : text + " (" + tables + ")";
         }
@@ -162,14 +163,16 @@ public final class TimelinePrinter {
         return event.text() + " (at " + String.join(", ", keys) + more + ")";
     }
 
-    /** Names the first tables in which the ranges start, and counts the others. */
-    private static String tables(List<TimelineEvent.KeyRange> ranges, TableNames names) {
+    /** Names the first tables of an event, and counts the others. */
+    private static String tables(TimelineEvent event, TableNames names) {
+        List<TimelineEvent.KeyRange> ranges = event.ranges();
         Map<Long, Bytes> starts = new TreeMap<>();
         ranges.forEach(
                 range ->
                         starts.putIfAbsent(
                                 TableKeys.idOf(range.span().start()), range.span().start()));
         starts.remove(TableKeys.NO_TABLE);
+        boolean complete = !event.kind().equals("quorum") || addLaterTables(ranges, names, starts);
         List<String> named =
                 starts.values().stream()
                         .limit(TABLES_SHOWN_MAX)
@@ -180,7 +183,31 @@ public final class TimelinePrinter {
         return String.join(", ", named)
                 + (named.isEmpty() || others == 0
                         ? ""
-                        : " and " + Words.count(others, "more table"));
+                        : " and " + Words.count(others, "more table"))
+                + (complete || named.isEmpty() ? "" : ", maybe other tables");
+    }
+
+    /**
+     * Adds the tables that start inside the ranges, since small tables share a region. Returns
+     * false if there are too many ids to look up.
+     */
+    private static boolean addLaterTables(
+            List<TimelineEvent.KeyRange> ranges, TableNames names, Map<Long, Bytes> starts) {
+        int lookups = 0;
+        for (TimelineEvent.KeyRange range : ranges) {
+            for (long id = TableKeys.idOf(range.span().start()) + 1;
+                    range.span().contains(TableKeys.table(id).start());
+                    id++) {
+                if (++lookups > TABLE_LOOKUPS_MAX) {
+                    return false;
+                }
+                Bytes start = TableKeys.table(id).start();
+                if (!names.tableOf(start).isEmpty()) {
+                    starts.put(id, start);
+                }
+            }
+        }
+        return true;
     }
 
     /**

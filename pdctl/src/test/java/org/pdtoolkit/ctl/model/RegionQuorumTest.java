@@ -78,7 +78,7 @@ class RegionQuorumTest {
     })
     void aRegionNeedsAMajorityOfLiveVotersInEachConfiguration(String peers, boolean quorum) {
         pd.on(API + "regions/store/4?distinct", 200, "{\"regions\":[" + region(1, peers, "") + "]}")
-                .on(API + "regions/store/5?distinct", 200, "{}");
+                .on(API + "regions/store/5?distinct", 200, "{\"regions\":null}");
 
         assertEquals(quorum ? 0 : 1, RegionQuorum.read(client, twoDead()).lost());
     }

@@ -3,23 +3,18 @@ package org.pdtoolkit.tests.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.pdtoolkit.tests.process.ScriptedStores.peer;
 
 import com.google.protobuf.ByteString;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import io.grpc.Channel;
 import io.grpc.StatusException;
-import io.grpc.stub.BlockingClientCall;
 import java.io.IOException;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,25 +25,13 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.query.RegionFilter;
 import org.pdtoolkit.schedule.query.RegionMeasure;
-import org.pdtoolkit.schedule.region.EncodedKey;
-import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.PeerRole;
 import org.pdtoolkit.wire.metapb.Region;
-import org.pdtoolkit.wire.metapb.Store;
-import org.pdtoolkit.wire.pdpb.BootstrapRequest;
-import org.pdtoolkit.wire.pdpb.PDGrpc;
-import org.pdtoolkit.wire.pdpb.PutStoreRequest;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
-import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
-import org.pdtoolkit.wire.pdpb.RequestHeader;
-import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
-import org.pdtoolkit.wire.pdpb.StoreStats;
 
 /**
  * Compares what {@code pdctl region} prints when a real member runs the query with what it prints
@@ -65,114 +48,51 @@ class RegionQueryProcessTest {
     private static final int REGIONS = 600;
     private static final int PER_TABLE = 150;
     private static final TestHttp HTTP = TestHttp.plain();
-    private static final List<String> REQUESTS = new CopyOnWriteArrayList<>();
 
     private static final List<String> ORDERS = RegionMeasure.words();
 
     @TempDir static Path directory;
     private static LocalCluster cluster;
     private static String url;
-    private static RequestHeader header;
-    private static HttpServer relay;
-    private static volatile boolean routeHidden;
+    private static ScriptedStores scripted;
+    private static RewritingRelay relay;
 
     @BeforeAll
     static void start() throws IOException, InterruptedException, StatusException {
         Pdctl.assumePackaged();
         cluster = new HostedCluster(1, directory, List.of());
         cluster.start();
-        cluster.awaitLeader(Await.LIMIT);
+
         url = cluster.clientUrls().get(0);
-        header = RequestHeader.newBuilder().setClusterId(cluster.endpoints().clusterId()).build();
-        bootstrap();
+        scripted = new ScriptedStores(cluster, REGISTERED);
         sendRegions(0, REGIONS);
-        relay = HttpServer.create(Ports.address(), 0);
-        relay.createContext("/", RegionQueryProcessTest::forward);
-        relay.start();
+        relay = new RewritingRelay(url);
     }
 
     @AfterAll
     static void stop() {
         if (relay != null) {
-            relay.stop(0);
+            relay.close();
         }
         if (cluster != null) {
             cluster.close();
         }
     }
 
-    private static Channel channel() {
-        return cluster.endpoints().channel(url);
-    }
-
-    private static void bootstrap() {
-        PDGrpc.PDBlockingStub pd = PDGrpc.newBlockingStub(channel());
-        Region first = Region.newBuilder().setId(100).addPeers(peer(100, 1)).build();
-        pd.bootstrap(
-                BootstrapRequest.newBuilder()
-                        .setHeader(header)
-                        .setStore(store(1))
-                        .setRegion(first)
-                        .build());
-        for (long id = 1; id <= REGISTERED; id++) {
-            pd.putStore(PutStoreRequest.newBuilder().setHeader(header).setStore(store(id)).build());
-        }
-        reportStores();
-    }
-
-    private static void reportStores() {
-        for (long id = 1; id <= REGISTERED; id++) {
-            StoreStats.Builder stats =
-                    StoreStats.newBuilder()
-                            .setStoreId(id)
-                            .setCapacity(1L << 44)
-                            .setAvailable(1L << 43);
-            PDGrpc.newBlockingStub(channel())
-                    .storeHeartbeat(
-                            StoreHeartbeatRequest.newBuilder()
-                                    .setHeader(header)
-                                    .setStats(stats)
-                                    .build());
-        }
-    }
-
-    private static Store store(long id) {
-        Store.Builder store =
-                Store.newBuilder().setId(id).setAddress("mock://store-" + id).setVersion("8.5.0");
-        store.addLabelsBuilder().setKey("zone").setValue("z" + id % 3);
-        return store.build();
-    }
-
-    private static Peer peer(long region, long store) {
-        return Peer.newBuilder().setId(region + store).setStoreId(store).build();
-    }
-
     /** The regions after the first {@link #REGIONS} belong to the last table. */
     private static ByteString key(int position) {
         long table = 100 + Math.min(position, REGIONS) / PER_TABLE;
-        Bytes row =
-                Bytes.utf8("t")
-                        .concat(Bytes.ofLong(Long.MIN_VALUE + table))
-                        .concat(Bytes.utf8("_r"))
-                        .concat(Bytes.ofLong(Long.MIN_VALUE + position));
-        return ByteString.copyFrom(EncodedKey.encode(row).toArray());
+        return ScriptedStores.rowKey(table, position);
     }
 
     private static void sendRegions(int from, int until)
             throws InterruptedException, StatusException {
         Random random = new Random(from);
-        BlockingClientCall<RegionHeartbeatRequest, RegionHeartbeatResponse> stream =
-                PDGrpc.newBlockingV2Stub(channel()).regionHeartbeat();
-        for (int position = from; position < until; position++) {
-            stream.write(heartbeat(position, random));
-        }
-        Await.until(
-                until + " regions",
-                () ->
-                        HTTP.get(url + "/pd/api/v1/regions/count")
-                                .body()
-                                .matches("(?s).*\\b" + until + "\\b.*"));
-        stream.cancel("all regions are sent", null);
+        scripted.reportRegions(
+                IntStream.range(from, until)
+                        .mapToObj(position -> heartbeat(position, random))
+                        .toList(),
+                until);
     }
 
     private static RegionHeartbeatRequest heartbeat(int position, Random random) {
@@ -184,7 +104,6 @@ class RegionQueryProcessTest {
         } while (stores.get(0) > REGISTERED);
         RegionHeartbeatRequest.Builder heartbeat =
                 RegionHeartbeatRequest.newBuilder()
-                        .setHeader(header)
                         .setLeader(peer(id, stores.get(0)))
                         .setApproximateSize((1L + random.nextInt(40) * 10) << 20)
                         .setApproximateKeys(random.nextInt(5) * 100_000)
@@ -211,26 +130,12 @@ class RegionQueryProcessTest {
         return heartbeat.build();
     }
 
-    private static void forward(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            String path = exchange.getRequestURI().toString();
-            REQUESTS.add(path);
-            HttpResponse<String> response =
-                    HTTP.get(url + (routeHidden ? path.replace(ROUTE, ROUTE + "-hidden") : path));
-            byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(response.statusCode(), body.length);
-            exchange.getResponseBody().write(body);
-        }
-    }
-
     private static Pdctl.Output run(String flags, boolean hidden) {
-        reportStores();
-        routeHidden = hidden;
-        REQUESTS.clear();
+        scripted.reportStores(REGISTERED);
+        relay.reset();
+        relay.hide(hidden ? List.of(ROUTE) : List.of());
         Pdctl.Output output =
-                Pdctl.inProcess(
-                        Map.of("PD_ADDR", "http://127.0.0.1:" + relay.getAddress().getPort()),
-                        "--tidb off region" + flags);
+                Pdctl.inProcess(Map.of("PD_ADDR", relay.url()), "--tidb off region" + flags);
         assertEquals(0, output.exitCode(), flags + ": " + output.err());
         return output;
     }
@@ -239,8 +144,11 @@ class RegionQueryProcessTest {
     private static String assertBothAgree(String flags) {
         String scanned = run(flags, true).out();
         assertEquals(scanned, run(flags, false).out(), flags);
-        assertTrue(REQUESTS.stream().anyMatch(path -> path.startsWith(ROUTE)), flags);
-        assertFalse(REQUESTS.stream().anyMatch(path -> path.contains("regions/key")), flags);
+        assertTrue(relay.requests().stream().anyMatch(path -> path.startsWith(ROUTE)), flags);
+        assertFalse(
+                relay.requests().stream()
+                        .anyMatch(path -> path.matches(".*regions/key.*&limit=(?!256$).*")),
+                flags);
         return scanned;
     }
 

@@ -42,6 +42,9 @@ public enum Reason {
     SCHEDULER_NOT_STARTED,
     /** Another member responds at a member's client URL. Detected by pdctl. */
     OTHER_MEMBER,
+    /** A response lacks a field, or has one of another type. Detected by pdctl. */
+    INVALID_RESPONSE,
+
     /** A debug bundle lacks the response. Detected by pdctl. */
     NOT_IN_BUNDLE,
     /** A file that the command line names does not exist. Detected by pdctl. */

@@ -83,7 +83,12 @@ final class ServerErrors {
             case TEMPORARY_SETTING -> said.contains("need to clean up TTL first");
             case UNDECODABLE -> UNDECODABLE.matcher(readable(said)).find();
             case WHOLE_NUMBER_EXPECTED -> said.matches(".*(type u?int|a whole number).*");
-            case SCHEDULER_NOT_STARTED, OTHER_MEMBER, NOT_IN_BUNDLE, MISSING_FILE -> false;
+            case SCHEDULER_NOT_STARTED,
+                    OTHER_MEMBER,
+                    INVALID_RESPONSE,
+                    NOT_IN_BUNDLE,
+                    MISSING_FILE ->
+                    false;
         };
     }
 

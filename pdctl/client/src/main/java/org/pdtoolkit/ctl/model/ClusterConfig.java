@@ -48,7 +48,7 @@ public final class ClusterConfig {
      * @param replication the section {@code replication} of the configuration
      */
     public static boolean placementRulesEnabled(Object replication) {
-        return Json.text(replication, "enable-placement-rules").equals("true");
+        return Fields.flagOrFalse(replication, "enable-placement-rules");
     }
 
     /** Parses a response. PD sends plain text with status 200 for a scheduler without settings. */

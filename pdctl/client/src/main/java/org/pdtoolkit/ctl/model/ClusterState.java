@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
@@ -89,8 +88,8 @@ public record ClusterState(
             }
             List<Hot> hot = HotLeaders.merge(hotWrites.get(), hotReads.get());
             List<String> operators =
-                    Json.items(reads.tree(OPERATORS)).stream().map(String::valueOf).toList();
-            long count = JsonNumbers.unsigned(reads.tree(REGION_COUNT), "count");
+                    Fields.items(reads.tree(OPERATORS)).stream().map(String::valueOf).toList();
+            long count = Fields.unsigned(reads.tree(REGION_COUNT), "count");
             return new ClusterState(members, ill, stores, count, hot, operators);
         }
     }
@@ -119,11 +118,11 @@ public record ClusterState(
                             store.regionCount(),
                             store.size("capacity"),
                             store.size("available"),
-                            JsonNumbers.decimal(Json.field(rates, "bytes-write-rate"), id, 0),
-                            JsonNumbers.decimal(Json.field(rates, "bytes-read-rate"), id, 0)));
+                            Fields.decimalOr(Json.field(rates, "bytes-write-rate"), id, 0),
+                            Fields.decimalOr(Json.field(rates, "bytes-read-rate"), id, 0)));
         }
 
-        for (Object store : Json.list(tree, "unregistered_stores")) {
+        for (Object store : Fields.listOrEmpty(tree, "unregistered_stores")) {
             stores.add(
                     new Store(
                             Json.text(store, "id"),
@@ -131,7 +130,7 @@ public record ClusterState(
                             Json.text(store, "source_address"),
                             List.of(),
                             0,
-                            JsonNumbers.unsigned(store, "region_count"),
+                            Fields.unsignedOrZero(store, "region_count"),
                             "0B",
                             "0B",
                             0,

@@ -33,14 +33,14 @@ public record Explanation(List<Finding> findings) {
 
     public static Explanation parse(String body) {
         List<Finding> findings = new ArrayList<>();
-        for (Object item : Json.items(Json.parse(body))) {
+        for (Object item : Fields.items(Json.parse(body))) {
             findings.add(
                     new Finding(
                             Json.text(item, "who"),
                             Json.text(item, "reason"),
                             Json.text(item, "store"),
                             Json.text(item, "cause"),
-                            Json.text(item, "blocking").equals("true"),
+                            Fields.flagOrFalse(item, "blocking"),
                             Json.text(item, "next_step")));
         }
         return new Explanation(List.copyOf(findings));

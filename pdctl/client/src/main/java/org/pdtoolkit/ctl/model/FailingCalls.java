@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.model;
 
 import java.util.List;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
@@ -15,13 +14,13 @@ public record FailingCalls(String name, List<String> calls, long seconds, String
     /** Asks one member. pd-server and earlier releases report none. */
     public static List<FailingCalls> read(PdClient client) {
         Object identity = client.jsonIfServed("get the failing calls", MemberIdentity.PATH);
-        return Json.list(identity, "failing_calls").stream()
+        return Fields.listOrEmpty(identity, "failing_calls").stream()
                 .map(
                         tree ->
                                 new FailingCalls(
                                         Json.text(tree, "name"),
                                         MemberIdentity.strings(tree, "calls"),
-                                        JsonNumbers.unsigned(tree, "seconds"),
+                                        Fields.unsignedOrZero(tree, "seconds"),
                                         Json.text(tree, "error")))
                 .toList();
     }

@@ -77,7 +77,7 @@ public final class LeaderEvictions {
                 Iterable<?> stores =
                         Json.field(config, field.name()) instanceof Map<?, ?> byStore
                                 ? byStore.keySet()
-                                : Json.list(config, field.name());
+                                : Fields.listOrEmpty(config, field.name());
                 for (Object store : stores) {
                     evictions.add(new Eviction(String.valueOf(store), scheduler, field.cause()));
                 }
@@ -106,9 +106,9 @@ public final class LeaderEvictions {
                     : Set.of();
         }
         Object settings = client.json("get the settings", API + "config/schedule");
-        for (Object stored : Json.list(settings, "schedulers-v2")) {
+        for (Object stored : Fields.listOrEmpty(settings, "schedulers-v2")) {
             if (Json.text(stored, "type").equals("evict-leader")
-                    && !Json.text(stored, "disable").equals("true")) {
+                    && !Fields.flagOrFalse(stored, "disable")) {
                 throw new CtlException(
                                 ExitCode.REFUSED,
                                 "the new PD leader has not started " + MANUAL + " yet",

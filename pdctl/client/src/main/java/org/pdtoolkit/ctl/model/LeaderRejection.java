@@ -16,11 +16,11 @@ public final class LeaderRejection {
 
     /** Returns whether a response of {@code config} has a reject-leader label. */
     public static boolean isSet(Object config) {
-        return !Json.list(Json.field(config, "label-property"), "reject-leader").isEmpty();
+        return !Fields.listOrEmpty(Json.field(config, "label-property"), "reject-leader").isEmpty();
     }
 
     public static boolean hasScheduler(PdClient client) {
-        return Json.items(client.json("get the schedulers", "/pd/api/v1/schedulers"))
+        return Fields.items(client.json("get the schedulers", "/pd/api/v1/schedulers"))
                 .contains(SCHEDULER);
     }
 }

@@ -52,7 +52,7 @@ public record MemberCertificates(List<Port> ports, List<Client> clients) {
             throw e;
         }
         List<Port> ports = new ArrayList<>();
-        for (Object port : Json.list(json, "ports")) {
+        for (Object port : Fields.listOrEmpty(json, "ports")) {
             ports.add(
                     new Port(
                             certificate(port),
@@ -60,12 +60,12 @@ public record MemberCertificates(List<Port> ports, List<Client> clients) {
                             texts(port, "restart_problems")));
         }
         List<Client> clients = new ArrayList<>();
-        for (Object one : Json.list(json, "clients")) {
+        for (Object one : Fields.listOrEmpty(json, "clients")) {
             clients.add(
                     new Client(
                             certificate(one),
                             Json.text(one, "address"),
-                            Json.text(one, "refused").equals("true")));
+                            Fields.flagOrFalse(one, "refused")));
         }
         return Optional.of(new MemberCertificates(ports, clients));
     }
@@ -92,7 +92,7 @@ public record MemberCertificates(List<Port> ports, List<Client> clients) {
     }
 
     private static List<String> texts(Object json, String field) {
-        return Json.list(json, field).stream().map(String::valueOf).toList();
+        return Fields.listOrEmpty(json, field).stream().map(String::valueOf).toList();
     }
 
     /** Returns why the member could not come back with the files on its disk. */

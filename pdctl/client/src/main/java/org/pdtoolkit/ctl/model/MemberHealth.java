@@ -18,7 +18,11 @@ public record MemberHealth(String name, String id, List<String> clientUrls, bool
 
     /** Reads the members as the PD leader sees them. */
     public static List<MemberHealth> read(PdClient client) {
-        return list(client.json("get the member health", PATH));
+        List<MemberHealth> members = list(client.json("get the member health", PATH));
+        if (members.isEmpty()) {
+            throw Fields.invalid("the list of members is empty");
+        }
+        return members;
     }
 
     /** Reads the members as the responding member sees them. Needs no quorum. */
@@ -29,15 +33,16 @@ public record MemberHealth(String name, String id, List<String> clientUrls, bool
     /** Returns the entries of a response. */
     public static List<MemberHealth> list(Object response) {
         List<MemberHealth> members = new ArrayList<>();
-        for (Object item : Json.items(response)) {
+        for (Object item : Fields.items(response)) {
             Members.Member member = Members.member(item);
             members.add(
                     new MemberHealth(
                             member.name(),
                             member.id(),
                             member.clientUrls(),
-                            Json.text(item, "health").equals("true")));
+                            Fields.flagOrFalse(item, "health")));
         }
+
         return members;
     }
 

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
@@ -66,8 +65,8 @@ public record MemberIdentity(
 
         private static RegionLoad parse(Object tree) {
             return new RegionLoad(
-                    JsonNumbers.unsigned(tree, "regions"),
-                    Boolean.TRUE.equals(Json.field(tree, "serves_timestamps")));
+                    Fields.unsignedOrZero(tree, "regions"),
+                    Fields.flagOrFalse(tree, "serves_timestamps"));
         }
 
         /** Returns the words that follow the member's name. */
@@ -139,14 +138,16 @@ public record MemberIdentity(
                 idOf(tree, "cluster_id"),
                 History.parse(Json.field(tree, "history")),
                 strings(tree, "peer_urls"),
-                Json.list(tree, "refused_peers").stream().map(MemberIdentity::refused).toList(),
+                Fields.listOrEmpty(tree, "refused_peers").stream()
+                        .map(MemberIdentity::refused)
+                        .toList(),
                 Json.text(tree, "storage_damage"),
                 Optional.ofNullable(Json.field(tree, "loading")).map(RegionLoad::parse),
-                Json.list(tree, "new_voters").stream()
+                Fields.listOrEmpty(tree, "new_voters").stream()
                         .collect(
                                 Collectors.toMap(
                                         voter -> idOf(voter, "member_id"),
-                                        voter -> JsonNumbers.unsigned(voter, "known_in_ms"),
+                                        voter -> Fields.unsignedOrZero(voter, "known_in_ms"),
                                         Math::max)));
     }
 
@@ -167,7 +168,7 @@ public record MemberIdentity(
 
     /** Returns an array field as strings. */
     public static List<String> strings(Object tree, String field) {
-        return Json.list(tree, field).stream().map(String::valueOf).toList();
+        return Fields.listOrEmpty(tree, field).stream().map(String::valueOf).toList();
     }
 
     /** Returns whether the configured peer URLs are known to differ from the stored ones. */

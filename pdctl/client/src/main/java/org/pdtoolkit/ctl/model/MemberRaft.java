@@ -6,7 +6,6 @@ import java.util.Locale;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 
@@ -95,7 +94,7 @@ public record MemberRaft(
                 number(json, "snapshot_index"),
                 number(json, "last_contact_ms"),
                 Json.text(json, "storage"),
-                Boolean.TRUE.equals(Json.field(json, "has_regions")),
+                Fields.flagOrFalse(json, "has_regions"),
                 number(json, "region_count"),
                 Json.text(json, "release"),
                 MemberIdentity.strings(json, "unreachable_voters"),
@@ -105,25 +104,27 @@ public record MemberRaft(
     }
 
     private static Long number(Object json, String field) {
-        return Json.field(json, field) == null ? null : JsonNumbers.unsigned(json, field);
+        return Json.field(json, field) == null ? null : Fields.unsignedOrZero(json, field);
     }
 
     private static Succession succession(Object json) {
         return json == null
                 ? null
                 : new Succession(
-                        (long) JsonNumbers.decimal(json, "priority", 0),
-                        JsonNumbers.unsigned(json, "next_check_ms"),
-                        Json.list(json, "candidates").stream().map(MemberRaft::candidate).toList());
+                        (long) Fields.decimalOr(json, "priority", 0),
+                        Fields.unsignedOrZero(json, "next_check_ms"),
+                        Fields.listOrEmpty(json, "candidates").stream()
+                                .map(MemberRaft::candidate)
+                                .toList());
     }
 
     private static Candidate candidate(Object json) {
         return new Candidate(
                 Json.text(json, "name"),
-                (long) JsonNumbers.decimal(json, "priority", 0),
+                (long) Fields.decimalOr(json, "priority", 0),
                 Json.text(json, "obstacle"),
-                JsonNumbers.unsigned(json, "failures"),
-                JsonNumbers.unsigned(json, "held_back_ms"));
+                Fields.unsignedOrZero(json, "failures"),
+                Fields.unsignedOrZero(json, "held_back_ms"));
     }
 
     private static MemberRaft ofStatus(MemberStates states, MemberStates.Member member) {

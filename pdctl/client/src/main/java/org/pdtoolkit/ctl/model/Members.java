@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
@@ -59,7 +58,10 @@ public record Members(String clusterId, List<Member> members, String leader, Str
     /** Like {@link #parse}, for a response that is already JSON values. */
     public static Members of(Object tree) {
         List<Member> members = new ArrayList<>();
-        for (Object item : Json.list(tree, "members")) {
+        // PD omits the list, together with the leader, while it starts.
+        boolean hasLeader = Json.field(tree, "leader") != null;
+        for (Object item :
+                hasLeader ? Fields.list(tree, "members") : Fields.listOrEmpty(tree, "members")) {
             members.add(member(item));
         }
         return new Members(
@@ -84,7 +86,7 @@ public record Members(String clusterId, List<Member> members, String leader, Str
                 Json.text(item, "name"),
                 Json.text(item, "member_id"),
                 MemberIdentity.strings(item, "client_urls"),
-                (long) JsonNumbers.decimal(item, "leader_priority", 0),
+                (long) Fields.decimalOr(item, "leader_priority", 0),
                 Json.text(item, "binary_version"),
                 Json.text(item, "dc_location"),
                 Json.text(item, "deploy_path"));

@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.outage.Cause;
@@ -243,7 +242,7 @@ public final class Outages {
     }
 
     private List<?> list(String what, String path) {
-        return Json.items(get(what, path));
+        return Fields.items(get(what, path));
     }
 
     private ClusterFacts facts() {

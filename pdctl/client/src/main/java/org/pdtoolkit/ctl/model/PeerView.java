@@ -75,24 +75,24 @@ public record PeerView(String id, boolean hasLeader, List<Peer> peers) {
         return Optional.of(
                 new PeerView(
                         Json.text(json, "member_id"),
-                        Json.text(json, "has_leader").equals("true"),
-                        Json.list(json, "members").stream().map(PeerView::parse).toList()));
+                        Fields.flagOrFalse(json, "has_leader"),
+                        Fields.list(json, "members").stream().map(PeerView::parse).toList()));
     }
 
     private static Peer parse(Object json) {
         return new Peer(
                 Json.text(json, "member_id"),
                 Json.text(json, "name"),
-                Json.text(json, "is_learner").equals("true"),
-                Json.text(json, "joining").equals("true"),
+                Fields.flagOrFalse(json, "is_learner"),
+                Fields.flagOrFalse(json, "joining"),
                 texts(json, "peer_urls"),
                 texts(json, "client_urls"),
-                Json.text(json, "connected").equals("true"),
+                Fields.flagOrFalse(json, "connected"),
                 texts(json, "announced_peer_urls"));
     }
 
     private static List<String> texts(Object json, String field) {
-        return Json.list(json, field).stream().map(String::valueOf).sorted().toList();
+        return Fields.listOrEmpty(json, field).stream().map(String::valueOf).sorted().toList();
     }
 
     /**

@@ -3,7 +3,6 @@ package org.pdtoolkit.ctl.model;
 import java.util.List;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.schedule.store.RefusedStores;
 import org.pdtoolkit.units.GoDuration;
 
@@ -11,7 +10,9 @@ import org.pdtoolkit.units.GoDuration;
 public record RefusedStore(RefusedStores.Refusal refusal, long ageMillis) {
     /** Evaluates a response of the store list. */
     public static List<RefusedStore> list(Object storeList) {
-        return Json.list(storeList, "refused_stores").stream().map(RefusedStore::of).toList();
+        return Fields.listOrEmpty(storeList, "refused_stores").stream()
+                .map(RefusedStore::of)
+                .toList();
     }
 
     private static RefusedStore of(Object json) {
@@ -22,12 +23,12 @@ public record RefusedStore(RefusedStores.Refusal refusal, long ageMillis) {
                         .orElse(RefusedStores.Cause.INVALID);
         return new RefusedStore(
                 new RefusedStores.Refusal(
-                        JsonNumbers.unsigned(json, "id"),
+                        Fields.unsignedOrZero(json, "id"),
                         Json.text(json, "address"),
                         cause,
                         Json.text(json, "reason"),
                         Json.text(json, "next_step")),
-                JsonNumbers.unsigned(json, "age_ms"));
+                Fields.unsignedOrZero(json, "age_ms"));
     }
 
     /** Returns whether this is the store of this cluster that has the given id. */

@@ -101,7 +101,7 @@ public final class RegionQueries {
 
     private static long required(Map<String, Long> counts, String name) {
         if (!counts.containsKey(name)) {
-            throw RegionScan.invalid(new IllegalArgumentException("the list has no " + name));
+            throw Fields.missing(name);
         }
         return counts.get(name);
     }

@@ -83,6 +83,9 @@ public record RegionQuorum(
 
     private static boolean hasQuorum(Region region, StoreLiveness stores) {
         List<Peer> peers = region.peers();
+        if (peers.isEmpty()) {
+            throw Fields.missing("peers");
+        }
         return !RegionHealth.lacksQuorum(peers, i -> stores.stopped(peers.get(i).storeId()));
     }
 

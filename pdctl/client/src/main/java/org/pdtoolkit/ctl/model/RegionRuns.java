@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -97,12 +96,12 @@ public final class RegionRuns {
     private static RegionRun run(Object json) {
         return new RegionRun(
                 new KeySpan(key(json, "start_key"), key(json, "end_key")),
-                JsonNumbers.unsigned(json, "count"),
-                JsonNumbers.unsigned(json, "unreported"),
-                JsonNumbers.unsigned(json, "size_mib"),
-                JsonNumbers.unsigned(json, "keys"),
-                JsonNumbers.unsigned(json, "write_rate"),
-                JsonNumbers.unsigned(json, "read_rate"));
+                Fields.unsigned(json, "count"),
+                Fields.unsigned(json, "unreported"),
+                Fields.unsignedOrZero(json, "size_mib"),
+                Fields.unsignedOrZero(json, "keys"),
+                Fields.unsignedOrZero(json, "write_rate"),
+                Fields.unsignedOrZero(json, "read_rate"));
     }
 
     /** Returns a field that has a key in hex. */

@@ -20,7 +20,9 @@ import java.util.function.ObjLongConsumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.schedule.query.StateChecks;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -63,6 +65,13 @@ public final class RegionScan {
             Bytes end = page.isEmpty() ? Bytes.EMPTY : page.get(page.size() - 1).endKey();
             from = end.compareTo(from) > 0 && span.contains(end) ? end : Bytes.EMPTY;
         } while (!from.isEmpty());
+    }
+
+    /**
+     * Returns the first regions, which are enough to see whether a new PD leader has heartbeats.
+     */
+    public static List<Region> sample(PdClient client) {
+        return list(client.get("get the regions", "/pd/api/v1/regions/key?key=&limit=256").body());
     }
 
     /** Returns the path for the first page of the regions that overlap a span. */
@@ -148,29 +157,74 @@ public final class RegionScan {
 
     static Map<String, Long> walk(InputStream body, ElementReader elements) throws IOException {
         Map<String, Long> numbers = new HashMap<>();
+        boolean listed = false;
         try (JsonParser parser = JSON.createParser(body)) {
-            while (parser.nextToken() != null) {
-                if (parser.currentToken() == JsonToken.VALUE_NUMBER_INT) {
-                    numbers.put(parser.currentName(), unsigned(parser));
-                } else if (parser.currentToken() == JsonToken.START_ARRAY
-                        && "regions".equals(parser.currentName())) {
-                    while (parser.nextToken() == JsonToken.START_OBJECT) {
-                        elements.read(parser);
-                    }
+            parser.nextToken();
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                String name = parser.currentName();
+                JsonToken value = parser.nextToken();
+                if (name.equals("regions")) {
+                    listed = true;
+                    eachObject(parser, elements);
+                } else if (value == JsonToken.VALUE_NUMBER_INT) {
+                    numbers.put(name, unsigned(parser));
+                } else {
+                    parser.skipChildren();
                 }
             }
+            // Reads the end of the body, so that a truncated response fails.
+            parser.nextToken();
         } catch (IllegalArgumentException e) {
             throw invalid(e);
+        }
+        if (!listed) {
+            throw Fields.missing("regions");
         }
         return numbers;
     }
 
+    /** Reads a list of objects. PD writes null for an empty list, and for a missing region. */
+    private static void eachObject(JsonParser parser, ElementReader elements) throws IOException {
+        if (parser.currentToken() == JsonToken.VALUE_NULL) {
+            return;
+        }
+        expect(parser, JsonToken.START_ARRAY, "a list");
+        String name = parser.currentName();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            if (parser.currentToken() == JsonToken.START_OBJECT) {
+                elements.read(parser);
+            } else if (parser.currentToken() != JsonToken.VALUE_NULL) {
+                throw Fields.mistyped(name, List.of(Json.value(parser)), "a list of objects");
+            }
+        }
+    }
+
+    private static void expect(JsonParser parser, JsonToken token, String expected)
+            throws IOException {
+        if (parser.currentToken() != token) {
+            throw Fields.mistyped(parser.currentName(), Json.value(parser), expected);
+        }
+    }
+
+    private static Bytes key(JsonParser parser) throws IOException {
+        expect(parser, JsonToken.VALUE_STRING, "a key in hex");
+        return Bytes.wrap(HexFormat.of().parseHex(parser.getText()));
+    }
+
+    private static boolean flag(JsonParser parser) throws IOException {
+        if (parser.currentToken() != JsonToken.VALUE_TRUE) {
+            expect(parser, JsonToken.VALUE_FALSE, "true or false");
+        }
+        return parser.getBooleanValue();
+    }
+
     static CtlException invalid(Exception cause) {
         return new CtlException(
-                ExitCode.FAILED,
-                "invalid region in PD's response: " + cause.getMessage(),
-                "",
-                cause);
+                        ExitCode.FAILED,
+                        "invalid region in PD's response: " + cause.getMessage(),
+                        "",
+                        cause)
+                .because(Reason.INVALID_RESPONSE);
     }
 
     static void region(JsonParser parser, ObjLongConsumer<Region> action) throws IOException {
@@ -182,8 +236,8 @@ public final class RegionScan {
         long read = 0;
         long cpu = 0;
         Epoch epoch = new Epoch(0, 0);
-        Bytes start = Bytes.EMPTY;
-        Bytes end = Bytes.EMPTY;
+        Bytes start = null;
+        Bytes end = null;
         Peer leader = null;
         List<Peer> peers = List.of();
         List<Peer> pending = List.of();
@@ -196,26 +250,27 @@ public final class RegionScan {
             switch (name) {
                 case "id" -> id = unsigned(parser);
                 case "same_placement" -> count = unsigned(parser);
-                case "approximate_size" -> sizeMib = parser.getValueAsLong();
-                case "approximate_keys" -> keys = parser.getValueAsLong();
+                case "approximate_size" -> sizeMib = unsigned(parser);
+                case "approximate_keys" -> keys = unsigned(parser);
                 case "written_bytes" -> written = unsigned(parser);
                 case "read_bytes" -> read = unsigned(parser);
                 case "cpu_usage" -> cpu = unsigned(parser);
                 case "epoch" -> epoch = epoch(parser);
-                case "start_key" -> start = Bytes.wrap(HexFormat.of().parseHex(parser.getText()));
-                case "end_key" -> end = Bytes.wrap(HexFormat.of().parseHex(parser.getText()));
+                case "start_key" -> start = key(parser);
+                case "end_key" -> end = key(parser);
                 case "leader" -> leader = peer(parser);
                 case "peers" -> peers = peers(parser);
                 case "pending_peers" -> pending = peers(parser);
-                case "down_peers" -> {
-                    while (parser.nextToken() == JsonToken.START_OBJECT) {
-                        down.add(downPeer(parser));
-                    }
-                }
+                case "down_peers" -> eachObject(parser, one -> down.add(downPeer(one)));
                 default -> parser.skipChildren();
             }
         }
-        Region.Builder region = Region.builder(id).span(new KeySpan(start, end)).peers(peers);
+        // A region that stands for all with its placement has neither key.
+        if ((start == null) != (end == null)) {
+            throw Fields.missing(start == null ? "start_key" : "end_key");
+        }
+        KeySpan span = start == null ? KeySpan.ALL : new KeySpan(start, end);
+        Region.Builder region = Region.builder(id).span(span).peers(peers);
         region.leader(leader == null || leader.id() == 0 && leader.storeId() == 0 ? null : leader);
         pending.forEach(region::pending);
         down.forEach(one -> region.down(one.peer(), one.seconds()));
@@ -224,6 +279,7 @@ public final class RegionScan {
     }
 
     private static Epoch epoch(JsonParser parser) throws IOException {
+        expect(parser, JsonToken.START_OBJECT, "an object");
         long version = 0;
         long confVer = 0;
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
@@ -240,30 +296,32 @@ public final class RegionScan {
     }
 
     private static Region.DownPeer downPeer(JsonParser parser) throws IOException {
-        Peer peer = Peer.voter(0, 0);
+        Peer peer = null;
         long seconds = 0;
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
             if (parser.nextToken() == JsonToken.START_OBJECT && name.equals("peer")) {
                 peer = peer(parser);
             } else if (name.equals("down_seconds")) {
-                seconds = parser.getValueAsLong();
+                seconds = unsigned(parser);
             } else {
                 parser.skipChildren();
             }
+        }
+        if (peer == null) {
+            throw Fields.missing("peer");
         }
         return new Region.DownPeer(peer, seconds);
     }
 
     private static List<Peer> peers(JsonParser parser) throws IOException {
         List<Peer> peers = new ArrayList<>(3);
-        while (parser.nextToken() == JsonToken.START_OBJECT) {
-            peers.add(peer(parser));
-        }
+        eachObject(parser, one -> peers.add(peer(one)));
         return peers;
     }
 
     private static Peer peer(JsonParser parser) throws IOException {
+        expect(parser, JsonToken.START_OBJECT, "an object");
         long id = 0;
         long store = 0;
         long role = 0;
@@ -279,8 +337,8 @@ public final class RegionScan {
                 case "id" -> id = unsigned(parser);
                 case "store_id" -> store = unsigned(parser);
                 case "role" -> role = unsigned(parser);
-                case "is_learner" -> learner = parser.getValueAsBoolean();
-                case "is_witness" -> witness = parser.getValueAsBoolean();
+                case "is_learner" -> learner = flag(parser);
+                case "is_witness" -> witness = flag(parser);
 
                 default -> parser.skipChildren();
             }
@@ -297,6 +355,7 @@ public final class RegionScan {
     }
 
     private static long unsigned(JsonParser parser) throws IOException {
+        expect(parser, JsonToken.VALUE_NUMBER_INT, "an integer");
         return parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
                 ? parser.getBigIntegerValue().longValue()
                 : parser.getLongValue();

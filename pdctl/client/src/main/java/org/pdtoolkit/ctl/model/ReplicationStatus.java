@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.replication.DrState;
 import org.pdtoolkit.schedule.replication.DrStatus;
@@ -25,9 +24,13 @@ public record ReplicationStatus(SiteReplication mode, double progress) {
 
     /** Reads the mode, which takes one request unless it is dr-auto-sync. */
     public static ReplicationStatus read(PdClient client) {
-        return read(
-                client,
-                client.jsonIfServed("get the replication mode", API + "config/replication-mode"));
+        Object section =
+                client.jsonIfServed("get the replication mode", API + "config/replication-mode");
+        if (section != null) {
+            // A missing mode must not pass for majority.
+            Fields.text(section, "replication-mode");
+        }
+        return read(client, section);
     }
 
     /** Like {@link #read(PdClient)}, for a caller that has the section {@code replication-mode}. */
@@ -57,7 +60,7 @@ public record ReplicationStatus(SiteReplication mode, double progress) {
                                     .map(StoreStatus::id)
                                     .toList());
         }
-        return new ReplicationStatus(stated, JsonNumbers.decimal(json, "recover_progress", 0));
+        return new ReplicationStatus(stated, Fields.decimalOr(json, "recover_progress", 0));
     }
 
     /** Adds a status in the form of the HTTP API or of the stored record. */
@@ -69,11 +72,10 @@ public record ReplicationStatus(SiteReplication mode, double progress) {
                                 state ->
                                         new DrStatus(
                                                 state,
-                                                JsonNumbers.unsigned(json, "state_id"),
+                                                Fields.unsignedOrZero(json, "state_id"),
                                                 0,
                                                 available,
-                                                Boolean.TRUE.equals(
-                                                        Json.field(json, "dr_connected"))))
+                                                Fields.flagOrFalse(json, "dr_connected")))
                         .orElse(SiteReplication.NO_STATUS);
         return new SiteReplication(mode.enabled(), mode.zones(), status, Set.of());
     }

@@ -18,10 +18,10 @@ public final class RuleJson {
     public static List<Rule> read(PdClient client) {
         Object replication = client.json("get the replication settings", CONFIG + "replicate");
         if (!ClusterConfig.placementRulesEnabled(replication)) {
-            int replicas = (int) JsonNumbers.unsigned(replication, "max-replicas");
+            int replicas = (int) Fields.unsigned(replication, "max-replicas");
             return List.of(Rule.of("pd", "default", Rule.Role.VOTER, replicas));
         }
-        return Json.items(client.json("get the placement rules", CONFIG + "rules")).stream()
+        return Fields.items(client.json("get the placement rules", CONFIG + "rules")).stream()
                 .map(rule -> input("", rule).stored())
                 .toList();
     }

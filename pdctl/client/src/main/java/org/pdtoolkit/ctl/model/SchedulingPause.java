@@ -59,7 +59,7 @@ public record SchedulingPause(
     public static List<SchedulingPause> read(PdClient client) {
         List<SchedulingPause> pauses = new ArrayList<>();
         String paused = "schedulers?status=paused&timestamp=true";
-        for (Object item : Json.items(find(client, "the paused schedulers", paused))) {
+        for (Object item : Fields.items(find(client, "the paused schedulers", paused))) {
             // An older pd-server lists only the names.
             String name = item instanceof String text ? text : Json.text(item, "name");
             String path = API + "schedulers/" + segment(name);
@@ -71,7 +71,7 @@ public record SchedulingPause(
             String name = checker + "-checker";
             String path = "checker/" + checker;
             Object state = find(client, "the state of " + name, path + "?timestamp=true");
-            if (Json.text(state, "paused").equals("true")) {
+            if (Fields.flagOrFalse(state, "paused")) {
                 Request resume = new Request("resume " + name, "POST", API + path, NO_DELAY);
                 pauses.add(
                         new SchedulingPause(
@@ -79,8 +79,8 @@ public record SchedulingPause(
             }
         }
         for (Object rule :
-                Json.items(find(client, "the label rules", "config/region-label/rules"))) {
-            Json.list(rule, "labels").stream()
+                Fields.items(find(client, "the label rules", "config/region-label/rules"))) {
+            Fields.listOrEmpty(rule, "labels").stream()
                     .filter(SchedulingPause::denies)
                     .findFirst()
                     .map(label -> ofLabel(rule, label))
@@ -117,7 +117,8 @@ public record SchedulingPause(
         String id = Json.text(rule, "id");
         String what = "remove schedule=deny from the label rule " + id;
         String path = API + "config/region-label/rule";
-        List<?> others = Json.list(rule, "labels").stream().filter(one -> !denies(one)).toList();
+        List<?> others =
+                Fields.listOrEmpty(rule, "labels").stream().filter(one -> !denies(one)).toList();
         Map<Object, Object> rest = new LinkedHashMap<>((Map<?, ?>) rule);
         rest.put("labels", others);
         Request resume =
@@ -136,7 +137,7 @@ public record SchedulingPause(
 
     private static String purpose(Object rule, boolean permanent) {
         List<KeySpan> spans = new ArrayList<>();
-        for (Object range : Json.list(rule, "data")) {
+        for (Object range : Fields.listOrEmpty(rule, "data")) {
             spans.add(new KeySpan(key(range, "start_key"), key(range, "end_key")));
         }
         LabelRule.Label deny =

@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 
@@ -44,8 +43,8 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
                     e);
         }
         Map<Long, Object> items = new LinkedHashMap<>();
-        Json.list(list, "stores")
-                .forEach(item -> items.put(JsonNumbers.unsigned(item, "store_id"), item));
+        Fields.list(list, "stores")
+                .forEach(item -> items.put(Fields.unsigned(item, "store_id"), item));
         return items;
     }
 
@@ -59,11 +58,11 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
     private static Entry entry(long id, Object item) {
         return new Entry(
                 id,
-                Instant.ofEpochSecond(JsonNumbers.unsigned(item, "since")),
-                Optional.of(Instant.ofEpochSecond(JsonNumbers.unsigned(item, "expires"))),
+                Instant.ofEpochSecond(Fields.unsignedOrZero(item, "since")),
+                Optional.of(Instant.ofEpochSecond(Fields.unsignedOrZero(item, "expires"))),
                 Json.text(item, "who"),
-                JsonNumbers.unsigned(item, "start_timestamp_at_begin"),
-                Boolean.TRUE.equals(Json.field(item, "holds_async")));
+                Fields.unsignedOrZero(item, "start_timestamp_at_begin"),
+                Fields.flagOrFalse(item, "holds_async"));
     }
 
     @Override
@@ -84,7 +83,7 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
         }
         Object response =
                 Json.parse(client.post("begin the maintenance", PATH, Json.compact(body)).body());
-        return Json.list(response, "warnings").stream().map(String::valueOf).toList();
+        return Fields.listOrEmpty(response, "warnings").stream().map(String::valueOf).toList();
     }
 
     @Override
@@ -109,8 +108,8 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
                                 + " has expired, or another user has ended it",
                         "check 'pdctl audit' before you begin it again");
             }
-            leaders += JsonNumbers.unsigned(items.get(id), "leader_count");
-            moved &= Boolean.TRUE.equals(Json.field(items.get(id), "leaders_moved"));
+            leaders += Fields.unsigned(items.get(id), "leader_count");
+            moved &= Fields.flagOrFalse(items.get(id), "leaders_moved");
         }
         if (leaders > 0) {
             return "leaders left to move: " + leaders;
@@ -124,13 +123,11 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
         if (item == null) {
             return LaggingPeers.describe(client, store);
         }
-        long lagging = JsonNumbers.unsigned(item, "lagging_regions");
-        long unconfirmed = JsonNumbers.unsigned(item, "unconfirmed_regions");
+        long lagging = Fields.unsignedOrZero(item, "lagging_regions");
+        long unconfirmed = Fields.unsignedOrZero(item, "unconfirmed_regions");
         if (lagging > 0 || unconfirmed > 0) {
             return LaggingPeers.describe(store, lagging, unconfirmed);
         }
-        return Boolean.TRUE.equals(Json.field(item, "caught_up"))
-                ? ""
-                : store.name() + " has not caught up";
+        return Fields.flagOrFalse(item, "caught_up") ? "" : store.name() + " has not caught up";
     }
 }

@@ -15,7 +15,6 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
@@ -124,8 +123,8 @@ public final class StoreBalance {
             addLocationLabels(List.of(Json.text(replication, "location-labels").split(",", -1)));
         } else if (client.json("get the rules", API + "config/rules") instanceof List<?> rules) {
             for (Object rule : rules) {
-                addLocationLabels(Json.list(rule, "location_labels"));
-                Json.list(rule, "label_constraints")
+                addLocationLabels(Fields.listOrEmpty(rule, "location_labels"));
+                Fields.listOrEmpty(rule, "label_constraints")
                         .forEach(one -> constraintKeys.add(lower(Json.text(one, "key"))));
             }
         }
@@ -192,7 +191,7 @@ public final class StoreBalance {
                         store ->
                                 store.status.isBusy()
                                         || store.number("pending_peer_count")
-                                                > JsonNumbers.decimal(
+                                                > Fields.decimalOr(
                                                         schedule, "max-pending-peer-count", 64));
     }
 
@@ -202,8 +201,7 @@ public final class StoreBalance {
      * @param unmovable how many regions of any store may be unable to move
      */
     public boolean unfinished(long unmovable) {
-        double tolerance =
-                2 * toleratedMib(JsonNumbers.decimal(schedule, "tolerant-size-ratio", 0));
+        double tolerance = 2 * toleratedMib(Fields.decimalOr(schedule, "tolerant-size-ratio", 0));
         return pairs().anyMatch(
                         pair ->
                                 pair.sizesDiffer(tolerance)
@@ -215,9 +213,9 @@ public final class StoreBalance {
     /** Returns how many regions the balancer leaves alone because they are empty. */
     public static long emptyRegions(PdClient client) {
         Object stats = client.json("count the empty regions", API + "stats/region");
-        return JsonNumbers.unsigned(stats, "count") < NEW_CLUSTER_REGIONS
+        return Fields.unsigned(stats, "count") < NEW_CLUSTER_REGIONS
                 ? 0
-                : JsonNumbers.unsigned(stats, "empty_count");
+                : Fields.unsigned(stats, "empty_count");
     }
 
     /**

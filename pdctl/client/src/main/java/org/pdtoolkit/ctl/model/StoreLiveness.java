@@ -173,6 +173,7 @@ public record StoreLiveness(
     private static State state(StoreStatus store, long silenceMillis) {
         boolean recent = silenceMillis <= SILENT_MILLIS;
         return switch (store.state()) {
+            case "" -> throw Fields.missing(StoreStatus.STATE);
             case "Tombstone" -> State.TOMBSTONE;
             case "Up" -> store.hasStatistics() || recent ? State.LIVE : State.UNKNOWN;
             case "Offline" ->

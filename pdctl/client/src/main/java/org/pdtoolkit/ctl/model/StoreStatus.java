@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.text.Sizes;
 import org.pdtoolkit.schedule.option.Settings;
@@ -30,6 +29,8 @@ public record StoreStatus(Object item) {
     /** The labels that only the store itself sets. */
     public static final Set<String> RESERVED_LABELS = Set.of("engine", "engine_role");
 
+    static final String STATE = "state_name";
+
     /** Reads all stores, including tombstones, by id. */
     public static SortedMap<Long, StoreStatus> readAll(PdClient client) {
         return byId(client.json("get the stores", PATH));
@@ -48,7 +49,7 @@ public record StoreStatus(Object item) {
     /** Returns the stores of a response, which is a store list or a single store. */
     public static List<StoreStatus> list(Object response) {
         return Json.field(response, "store") == null
-                ? Json.list(response, "stores").stream().map(StoreStatus::new).toList()
+                ? Fields.list(response, "stores").stream().map(StoreStatus::new).toList()
                 : List.of(new StoreStatus(response));
     }
 
@@ -82,7 +83,7 @@ public record StoreStatus(Object item) {
     }
 
     public long id() {
-        return JsonNumbers.unsigned(meta(), "id");
+        return Fields.unsigned(meta(), "id");
     }
 
     public String idText() {
@@ -123,7 +124,7 @@ public record StoreStatus(Object item) {
 
     /** Returns the Unix time of the store's last start, by the store's clock. */
     public long startTime() {
-        return JsonNumbers.unsigned(meta(), "start_timestamp");
+        return Fields.unsignedOrZero(meta(), "start_timestamp");
     }
 
     /** Returns the time of the last heartbeat, by the PD leader's clock. */
@@ -133,37 +134,41 @@ public record StoreStatus(Object item) {
 
     /** Returns the time of the last heartbeat in nanoseconds, by the PD leader's clock. */
     long lastHeartbeat() {
-        return JsonNumbers.unsigned(meta(), "last_heartbeat");
+        return Fields.unsignedOrZero(meta(), "last_heartbeat");
     }
 
     public long leaderCount() {
-        return JsonNumbers.unsigned(status(), "leader_count");
+        return Fields.unsigned(status(), "leader_count");
     }
 
     /**
      * Returns whether TiKV reports itself busy, as it does after a start until it has caught up.
      */
     boolean isBusy() {
-        return Boolean.TRUE.equals(Json.field(status(), "is_busy"));
+        return Fields.flagOrFalse(status(), "is_busy");
     }
 
     public long regionCount() {
-        return JsonNumbers.unsigned(status(), "region_count");
+        return Fields.unsigned(status(), "region_count");
     }
 
     /** Returns a figure such as {@code region_score} or {@code leader_weight}. */
     public double figure(String name, double absent) {
-        return JsonNumbers.decimal(status(), name, absent);
+        return Fields.decimalOr(status(), name, absent);
     }
 
     /** Returns {@code capacity}, {@code available} or {@code used_size}, as PD formats it. */
     public String size(String name) {
-        return Json.text(status(), name);
+        return Fields.textOrEmpty(status(), name);
     }
 
     /** Returns a {@link #size} in bytes, with about four significant digits. */
     public long bytes(String name) {
-        return (long) Sizes.bytes(size(name));
+        String size = Fields.text(status(), name);
+        if (size.isEmpty() || !Character.isDigit(size.charAt(0))) {
+            throw Fields.mistyped(name, size, "a size");
+        }
+        return (long) Sizes.bytes(size);
     }
 
     /** Returns the used share of the disk, or NaN if the store has not reported its capacity. */
@@ -175,19 +180,19 @@ public record StoreStatus(Object item) {
 
     /** Returns whether this PD leader has received a heartbeat; statistics are not stored. */
     boolean hasStatistics() {
-        return !size("capacity").equals("0B");
+        return !Fields.text(status(), "capacity").equals("0B");
     }
 
     /** Returns whether a scheduler keeps leaders off the store. */
     boolean refusesLeaders() {
-        return Json.text(status(), "pause_leader_transfer_in").equals("true");
+        return Fields.flagOrFalse(status(), "pause_leader_transfer_in");
     }
 
     /** Returns the store's address, labels and state in the scheduler's type. */
     public StoreInfo info() {
         Map<String, String> labels = new LinkedHashMap<>();
-        for (Object label : Json.list(meta(), "labels")) {
-            labels.put(Json.text(label, "key"), Json.text(label, "value"));
+        for (Object label : Fields.listOrEmpty(meta(), "labels")) {
+            labels.put(Fields.textOrEmpty(label, "key"), Fields.textOrEmpty(label, "value"));
         }
         NodeState state =
                 stays() ? NodeState.SERVING : isOffline() ? NodeState.REMOVING : NodeState.REMOVED;
@@ -197,10 +202,7 @@ public record StoreStatus(Object item) {
     /** Adds what the store has reported about itself to an assessment. */
     StoreAssessment.Builder facts(Settings settings) {
         return StoreAssessment.builder(info(), settings)
-                .space(
-                        size("available").isEmpty() ? 0 : bytes("capacity"),
-                        bytes("available"),
-                        (int) regionCount())
+                .space(bytes("capacity"), bytes("available"), (int) regionCount())
                 .busy(isBusy(), lastHeartbeatMillis() - startTime() * 1_000)
                 .slowScore((long) figure("slow_score", 0))
                 .state(StoreAssessment.State.EVICTED, refusesLeaders());
@@ -219,12 +221,12 @@ public record StoreStatus(Object item) {
     }
 
     public String state() {
-        return Json.text(meta(), "state_name");
+        return Fields.textOrEmpty(meta(), STATE);
     }
 
     /** Returns the JSON of the stored record, for output that repeats its fields. */
     public Object meta() {
-        return Json.field(item, "store");
+        return Fields.object(item, "store");
     }
 
     /** Returns the JSON of the statistics. */

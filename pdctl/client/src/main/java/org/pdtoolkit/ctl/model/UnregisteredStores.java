@@ -10,7 +10,6 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.text.Words;
 
@@ -46,20 +45,19 @@ public record UnregisteredStores(
 
     /** Evaluates a response of the store list. */
     public static UnregisteredStores of(Object storeList) {
-        List<?> all = Json.list(storeList, FIELD);
+        List<?> all = Fields.listOrEmpty(storeList, FIELD);
         Map<Long, String> sources = new HashMap<>();
         all.forEach(
                 store ->
                         sources.put(
-                                JsonNumbers.unsigned(store, "id"),
-                                Json.text(store, "source_address")));
+                                Fields.unsigned(store, "id"), Json.text(store, "source_address")));
         sources.values().removeIf(String::isEmpty);
         return new UnregisteredStores(
                 Json.field(storeList, FIELD) != null,
-                all.stream().map(store -> JsonNumbers.unsigned(store, "id")).toList(),
+                all.stream().map(store -> Fields.unsigned(store, "id")).toList(),
                 all.stream()
-                        .filter(store -> Json.text(store, "connected").equals("true"))
-                        .map(store -> JsonNumbers.unsigned(store, "id"))
+                        .filter(store -> Fields.flagOrFalse(store, "connected"))
+                        .map(store -> Fields.unsigned(store, "id"))
                         .toList(),
                 sources);
     }

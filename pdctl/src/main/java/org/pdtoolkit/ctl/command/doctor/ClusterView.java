@@ -16,9 +16,9 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
@@ -243,7 +243,7 @@ final class ClusterView {
     }
 
     long maxReplicas() {
-        return JsonNumbers.unsigned(replication(), "max-replicas");
+        return Fields.unsigned(replication(), "max-replicas");
     }
 
     /** Sends a request to all reachable members in parallel. */

@@ -29,7 +29,8 @@ public final class DoctorCommand {
                                 + " GC, and prints a"
                                 + " next step for each problem. Works without a quorum. Changes"
                                 + " nothing.",
-                        "A check fails if something is unavailable or about to be. A"
+                        "A check fails if something is unavailable or about to be, or if a"
+                                + " response lacks a field that the check needs. Any other"
                                 + " check that could not run gives a warning. Exits with 9 if a"
                                 + " check fails, and with 0 if there are only warnings.")
                 .example("pdctl doctor", "pdctl doctor --jq '.[] | select(.verdict != \"ok\")'");

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
@@ -86,7 +86,7 @@ final class EvictionChecks {
                     "look for a store without leaders",
                     commands.pdctl("store"));
         }
-        if (Json.items(cluster.cached("the schedulers", "schedulers")).isEmpty()) {
+        if (Fields.items(cluster.cached("the schedulers", "schedulers")).isEmpty()) {
             // Throws if a new leader has yet to start a stored eviction.
             LeaderEvictions.manual(cluster.client());
         }
@@ -109,7 +109,7 @@ final class EvictionChecks {
     }
 
     private static List<Long> ids(Object config, String field) {
-        return Json.list(config, field).stream()
+        return Fields.listOrEmpty(config, field).stream()
                 .map(id -> Long.parseUnsignedLong(id.toString()))
                 .toList();
     }
@@ -154,7 +154,7 @@ final class EvictionChecks {
                     "check the disk of that host; leaders return after it has recovered");
             return;
         }
-        long seconds = JsonNumbers.unsigned(config, "recovery-duration");
+        long seconds = Fields.unsignedOrZero(config, "recovery-duration");
         String wait = "recovery-duration (" + seconds + " s)";
         if (slowScore(id) > 1 || stores.dead(id)) {
             evicted(

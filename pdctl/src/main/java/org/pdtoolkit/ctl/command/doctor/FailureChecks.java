@@ -8,6 +8,7 @@ import java.util.Map;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberStates;
 
 /** Checks each member for internal errors, invalid stored records and a failing log. */
@@ -47,8 +48,8 @@ final class FailureChecks {
             if (failure == null) {
                 responses++;
                 Object failures = Json.parse(entry.getValue().value());
-                invalidRecords(Json.list(failures, "invalid_records"));
-                internalErrors(entry.getKey().name(), Json.list(failures, "internal_errors"));
+                invalidRecords(Fields.list(failures, "invalid_records"));
+                internalErrors(entry.getKey().name(), Fields.list(failures, "internal_errors"));
                 log(entry.getKey().name(), Json.field(failures, "log"));
             } else if (!failure.isMissing()) {
                 report.notChecked(ERRORS, failure);
@@ -81,7 +82,7 @@ final class FailureChecks {
         for (Object record : shown) {
             String path = Json.text(record, "path");
             String finding = "invalid record " + path + ": " + Json.text(record, "reason");
-            boolean deletable = Json.text(record, "deletable").equals("true");
+            boolean deletable = Fields.flagOrFalse(record, "deletable");
             report.add(
                     RECORDS,
                     blocks(record) ? CheckReport.Verdict.FAILED : CheckReport.Verdict.WARNING,
@@ -100,7 +101,7 @@ final class FailureChecks {
     }
 
     private static boolean blocks(Object record) {
-        return Json.text(record, "blocks_scheduling").equals("true");
+        return Fields.flagOrFalse(record, "blocks_scheduling");
     }
 
     private void log(String member, Object log) {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.GcStates;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
@@ -52,8 +52,8 @@ final class FutureTimestampChecks {
         Object listing = cluster.find("the values ahead of the TSO", "gc/future-timestamps");
         if (listing == null) {
             compareWithMetrics(points);
-        } else if (!Json.list(listing, "values").isEmpty()) {
-            fail(Json.list(listing, "values"), JsonNumbers.unsigned(listing, "current"));
+        } else if (!Fields.list(listing, "values").isEmpty()) {
+            fail(Fields.list(listing, "values"), Fields.unsignedOrZero(listing, "current"));
         }
     }
 
@@ -80,8 +80,8 @@ final class FutureTimestampChecks {
 
     private static String describe(Object value, long current) {
         String kind = Json.text(value, "kind");
-        long keyspace = JsonNumbers.unsigned(value, "keyspace_id");
-        long timestamp = JsonNumbers.unsigned(value, "timestamp");
+        long keyspace = Fields.unsignedOrZero(value, "keyspace_id");
+        long timestamp = Fields.unsignedOrZero(value, "timestamp");
         return NAMES.getOrDefault(kind, kind)
                 + (keyspace == GcStates.NO_KEYSPACE ? "" : " of keyspace " + keyspace)
                 + " is "

@@ -13,7 +13,7 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.GrpcStatus;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.GcStates;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
@@ -66,33 +66,36 @@ final class GcChecks {
                 report.notChecked(CHECK, e);
             }
         }
-        long point = JsonNumbers.unsigned(unified, "gc_safe_point");
+        long point = Fields.unsigned(unified, "gc_safe_point");
         Map<Long, Long> points = new TreeMap<>(Map.of(GcStates.NO_KEYSPACE, point));
-        for (Object state : Json.list(states, "gc_states")) {
+        for (Object state : Fields.listOrEmpty(states, "gc_states")) {
             points.putIfAbsent(
-                    JsonNumbers.unsigned(state, "keyspace_id"),
-                    JsonNumbers.unsigned(state, "gc_safe_point"));
+                    Fields.unsignedOrZero(state, "keyspace_id"),
+                    Fields.unsigned(state, "gc_safe_point"));
         }
         report.attempt(
                 CHECK, () -> new FutureTimestampChecks(cluster, commands, report).run(points));
         Map<Long, Long> running = new TreeMap<>(points);
         running.values().removeIf(ts -> ts == 0);
         boolean globallyHeld =
-                barriers(Json.list(states, GcStates.GLOBAL), "all keyspaces", running);
+                barriers(Fields.listOrEmpty(states, GcStates.GLOBAL), "all keyspaces", running);
         unified(unified, point, globallyHeld);
         TicdcChecks ticdc = new TicdcChecks(cluster, commands, report);
-        report.attempt(CHECK, () -> ticdc.run(Json.list(unified, "service_gc_safe_points")));
-        for (Object state : Json.list(states, "gc_states")) {
-            long id = JsonNumbers.unsigned(state, "keyspace_id");
+        report.attempt(CHECK, () -> ticdc.run(Fields.list(unified, "service_gc_safe_points")));
+        for (Object state : Fields.listOrEmpty(states, "gc_states")) {
+            long id = Fields.unsignedOrZero(state, "keyspace_id");
             String scope = "keyspace " + id;
             if (id != GcStates.NO_KEYSPACE
-                    && !barriers(Json.list(state, "gc_barriers"), scope, Map.of(id, points.get(id)))
+                    && !barriers(
+                            Fields.listOrEmpty(state, "gc_barriers"),
+                            scope,
+                            Map.of(id, points.get(id)))
                     && !globallyHeld) {
                 withoutBarrier(
                         "GC of " + scope,
                         id,
-                        JsonNumbers.unsigned(state, "gc_safe_point"),
-                        JsonNumbers.unsigned(state, "txn_safe_point"));
+                        Fields.unsigned(state, "gc_safe_point"),
+                        Fields.unsignedOrZero(state, "txn_safe_point"));
             }
         }
         if (findings > FINDINGS_MAX) {
@@ -145,13 +148,12 @@ final class GcChecks {
     private void unified(Object response, long point, boolean globallyHeld) {
         boolean held = globallyHeld;
         long worker = 0;
-        List<Object> services = new ArrayList<>(Json.list(response, "service_gc_safe_points"));
-        services.sort(
-                Comparator.comparing(one -> Times.ofTso(JsonNumbers.unsigned(one, "safe_point"))));
+        List<Object> services = new ArrayList<>(Fields.list(response, "service_gc_safe_points"));
+        services.sort(Comparator.comparing(one -> Times.ofTso(Fields.unsigned(one, "safe_point"))));
         for (Object service : services) {
             String id = Json.text(service, "service_id");
-            long ts = JsonNumbers.unsigned(service, "safe_point");
-            long ttl = JsonNumbers.unsigned(service, "expired_at") - now.getEpochSecond();
+            long ts = Fields.unsigned(service, "safe_point");
+            long ttl = Fields.unsigned(service, "expired_at") - now.getEpochSecond();
             if (id.equals(WORKER)) {
                 worker = ts;
             } else if (ttl > 0
@@ -197,8 +199,8 @@ final class GcChecks {
                                                 .equals(ticdc))
                         .anyMatch(
                                 other ->
-                                        JsonNumbers.unsigned(other, "expired_at")
-                                                > JsonNumbers.unsigned(service, "expired_at"));
+                                        Fields.unsigned(other, "expired_at")
+                                                > Fields.unsigned(service, "expired_at"));
     }
 
     /**
@@ -261,7 +263,7 @@ final class GcChecks {
         int before = findings;
         for (Object barrier : barriers) {
             String id = Json.text(barrier, "barrier_id");
-            long ts = JsonNumbers.unsigned(barrier, "barrier_ts");
+            long ts = Fields.unsignedOrZero(barrier, "barrier_ts");
             if (holds(ts, points)) {
                 warn(
                         "the barrier "
@@ -270,7 +272,7 @@ final class GcChecks {
                                 + scope
                                 + " back "
                                 + since(ts)
-                                + expiry(JsonNumbers.unsigned(barrier, "ttl_seconds"))
+                                + expiry(Fields.unsignedOrZero(barrier, "ttl_seconds"))
                                 + owner(id, ts),
                         "resume or remove the backup, changefeed or job behind "
                                 + id

@@ -5,8 +5,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.text.Times;
 
 /**
@@ -33,11 +32,11 @@ final class GcPace {
     /** Returns the time of the advance to {@code point}, if it is recent and at a normal pace. */
     Optional<Instant> lastAdvance(long keyspaceId, long point) {
         if (advances == null) {
-            advances = Json.items(cluster.find("the progress of GC", "gc/progress"));
+            advances = Fields.items(cluster.find("the progress of GC", "gc/progress"));
         }
         return advances.stream()
-                .filter(one -> JsonNumbers.unsigned(one, "keyspace_id") == keyspaceId)
-                .filter(one -> JsonNumbers.unsigned(one, "safe_point") == point && keepsPace(one))
+                .filter(one -> Fields.unsignedOrZero(one, "keyspace_id") == keyspaceId)
+                .filter(one -> Fields.unsignedOrZero(one, "safe_point") == point && keepsPace(one))
                 .map(one -> time(one, "advanced_at_ms"))
                 .findFirst();
     }
@@ -54,7 +53,7 @@ final class GcPace {
     }
 
     private boolean keepsPace(Object advance) {
-        long previous = JsonNumbers.unsigned(advance, "previous_safe_point");
+        long previous = Fields.unsignedOrZero(advance, "previous_safe_point");
         if (previous == 0) {
             return false;
         }
@@ -62,10 +61,10 @@ final class GcPace {
         Duration step =
                 Duration.between(
                         Times.ofTso(previous),
-                        Times.ofTso(JsonNumbers.unsigned(advance, "safe_point")));
+                        Times.ofTso(Fields.unsignedOrZero(advance, "safe_point")));
         // A new leader has not seen the previous round, so it assumes a normal pace.
         Duration interval =
-                JsonNumbers.unsigned(advance, "previous_advanced_at_ms") == 0
+                Fields.unsignedOrZero(advance, "previous_advanced_at_ms") == 0
                         ? step
                         : Duration.between(time(advance, "previous_advanced_at_ms"), at);
         Duration wait = Collections.min(List.of(WAIT_MIN.plus(interval.multipliedBy(2)), WAIT_MAX));
@@ -73,6 +72,6 @@ final class GcPace {
     }
 
     private static Instant time(Object advance, String name) {
-        return Instant.ofEpochMilli(JsonNumbers.unsigned(advance, name));
+        return Instant.ofEpochMilli(Fields.unsignedOrZero(advance, name));
     }
 }

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.Fields;
 
 /** Checks for the maintenance lock and the restore markers, which a failed tool leaves behind. */
 final class MarkerChecks {
@@ -24,7 +24,7 @@ final class MarkerChecks {
         for (Object task : tasks()) {
             String type = Json.text(task, "type");
             String id = Json.text(task, "id");
-            Instant since = Instant.ofEpochSecond(JsonNumbers.unsigned(task, "start_timestamp"));
+            Instant since = Instant.ofEpochSecond(Fields.unsignedOrZero(task, "start_timestamp"));
             report.warning(
                     CHECK,
                     "the maintenance task "
@@ -43,13 +43,13 @@ final class MarkerChecks {
     }
 
     private List<?> tasks() {
-        return Json.items(
+        return Fields.items(
                 cluster.client().find("get the maintenance task", "/pd/api/v2/maintenance"));
     }
 
     private void marker(String name, String effect) {
-        if (Json.text(cluster.find("the marker " + name, "admin/cluster/markers/" + name), "marked")
-                .equals("true")) {
+        if (Fields.flagOrFalse(
+                cluster.find("the marker " + name, "admin/cluster/markers/" + name), "marked")) {
             report.warning(
                     CHECK,
                     "the marker " + name + " is set: " + effect,

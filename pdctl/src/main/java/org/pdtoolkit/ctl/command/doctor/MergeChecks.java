@@ -6,6 +6,7 @@ import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.schedule.option.Setting;
 
 /** Explains why many empty regions are not merged. Warns only if a setting is the cause. */
@@ -42,7 +43,7 @@ final class MergeChecks {
                             "the explanation of a region",
                             "explain/region/" + Long.toUnsignedString(ids.get(i)));
             if (explanation != null) {
-                add(Json.items(explanation));
+                add(Fields.items(explanation));
             }
         }
         if (settings.isEmpty() && reasons.isEmpty()) {

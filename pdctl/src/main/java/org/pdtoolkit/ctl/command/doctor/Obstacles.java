@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.Fields;
 
 /**
  * The blocking findings in responses of the explain endpoints: conditions that last until an
@@ -19,8 +20,8 @@ final class Obstacles {
      * Adds the findings of one response, which is {@code null} if the server has no such endpoint.
      */
     void addAll(Object explanation) {
-        for (Object finding : Json.items(explanation)) {
-            if (Json.text(finding, "blocking").equals("true")) {
+        for (Object finding : Fields.items(explanation)) {
+            if (Fields.flagOrFalse(finding, "blocking")) {
                 add(Json.text(finding, "reason"), Json.text(finding, "next_step"));
             }
         }

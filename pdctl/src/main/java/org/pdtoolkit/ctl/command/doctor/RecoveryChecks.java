@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.doctor;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.GcStates;
 import org.pdtoolkit.ctl.text.Words;
 
@@ -28,7 +29,7 @@ final class RecoveryChecks {
     void run() {
         Object hold = cluster.find("the hold of the GC safe point", "gc/hold");
         List<String> keyspaces =
-                Json.list(hold, "keyspaces").stream().map(String::valueOf).toList();
+                Fields.listOrEmpty(hold, "keyspaces").stream().map(String::valueOf).toList();
         if (keyspaces.contains(Long.toString(GcStates.NO_KEYSPACE))) {
             report.warning(
                     CHECK,

@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Metrics;
 import org.pdtoolkit.ctl.model.RegionQuorum;
@@ -132,7 +132,7 @@ final class RegionChecks {
     }
 
     private int operators() {
-        return cluster.get("the operators", "operators") instanceof List<?> list ? list.size() : 0;
+        return Fields.items(cluster.get("the operators", "operators")).size();
     }
 
     private void explain(String finding, List<Long> examples, boolean deadStores) {
@@ -168,7 +168,7 @@ final class RegionChecks {
     }
 
     private List<?> readHoles() {
-        return Json.items(cluster.get("the range holes", "regions/range-holes"));
+        return Fields.items(cluster.get("the range holes", "regions/range-holes"));
     }
 
     private void holes() {

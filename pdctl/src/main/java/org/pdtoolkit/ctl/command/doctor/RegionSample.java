@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.Fields;
 
 /**
  * The start of a region list. The rest, which may be hundreds of megabytes, is not read.
@@ -35,7 +36,7 @@ record RegionSample(long count, List<Long> ids) {
     }
 
     private static RegionSample parse(InputStream body, int idsMax) throws IOException {
-        long count = 0;
+        long count = -1;
         List<Long> ids = new ArrayList<>();
         try (JsonParser parser = new JsonFactory().createParser(body)) {
             while (ids.size() < idsMax && parser.nextToken() != null) {
@@ -48,6 +49,9 @@ record RegionSample(long count, List<Long> ids) {
                     }
                 }
             }
+        }
+        if (count < 0) {
+            throw Fields.missing("count");
         }
         return new RegionSample(count, ids);
     }

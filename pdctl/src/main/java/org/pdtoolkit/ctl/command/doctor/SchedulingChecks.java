@@ -9,8 +9,8 @@ import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.ScaleOut;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.LeaderRejection;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.SchedulingPause;
@@ -145,7 +145,7 @@ final class SchedulingChecks {
         if (cluster.cached("the store limits", "stores/limit") instanceof Map<?, ?> limits) {
             limits.forEach(
                     (store, limit) -> {
-                        double rate = JsonNumbers.decimal(limit, type, RATE_MIN);
+                        double rate = Fields.decimalOr(limit, type, RATE_MIN);
                         if (rate < RATE_MIN) {
                             (rate == 0 ? unlimited : tiny)
                                     .add(Long.parseUnsignedLong(store.toString()));
@@ -178,7 +178,7 @@ final class SchedulingChecks {
     }
 
     private void schedulers() {
-        List<?> names = Json.items(cluster.cached("the schedulers", "schedulers"));
+        List<?> names = Fields.items(cluster.cached("the schedulers", "schedulers"));
         SchedulingBlock.missingSchedulers(names).forEach(block -> warn(block, "add the scheduler"));
         if (!names.contains(LeaderRejection.SCHEDULER)
                 && LeaderRejection.isSet(cluster.find("the settings", "config"))) {

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.RefusedStore;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreLiveness.State;
@@ -91,11 +91,11 @@ final class StoreChecks {
 
     private void gcHold() {
         Object hold = cluster.find("the hold of the GC safe point", "gc/hold");
-        if (!Json.text(hold, "held").equals("true")) {
+        if (hold == null || !Fields.flag(hold, "held")) {
             return;
         }
         List<Long> running =
-                Json.list(hold, "stores_not_restarted").stream()
+                Fields.listOrEmpty(hold, "stores_not_restarted").stream()
                         .map(id -> Long.parseUnsignedLong(id.toString()))
                         .toList();
         report.warning(
@@ -214,7 +214,7 @@ final class StoreChecks {
 
     private void space() {
         double ratio =
-                JsonNumbers.decimal(cluster.schedule(), "low-space-ratio", DEFAULT_LOW_SPACE_RATIO);
+                Fields.decimalOr(cluster.schedule(), "low-space-ratio", DEFAULT_LOW_SPACE_RATIO);
         List<Long> low = new ArrayList<>();
         List<Long> full = new ArrayList<>();
         double most = -1;
@@ -263,7 +263,7 @@ final class StoreChecks {
         Obstacles obstacles = new Obstacles();
         obstacles.addAll(explanation);
         Set<String> causes = new HashSet<>();
-        for (Object finding : Json.items(explanation)) {
+        for (Object finding : Fields.items(explanation)) {
             causes.add(Json.text(finding, "cause"));
         }
         if (!obstacles.isEmpty()) {
@@ -294,7 +294,7 @@ final class StoreChecks {
 
     /** Asks an original PD, which does not explain stores, whether the removal advances. */
     private boolean hasSpeed(String store) {
-        return JsonNumbers.decimal(
+        return Fields.decimalOr(
                         cluster.find("the progress", "stores/progress?id=" + store),
                         "current_speed",
                         0)

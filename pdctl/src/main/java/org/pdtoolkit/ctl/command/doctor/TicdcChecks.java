@@ -4,8 +4,8 @@ import java.util.List;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.tidb.GcHolders;
 
 /**
@@ -30,7 +30,7 @@ final class TicdcChecks {
         long now = cluster.connection().now().getEpochSecond();
         List<String> ids =
                 services.stream()
-                        .filter(service -> JsonNumbers.unsigned(service, "expired_at") > now)
+                        .filter(service -> Fields.unsignedOrZero(service, "expired_at") > now)
                         .map(service -> Json.text(service, "service_id"))
                         .filter(id -> !GcHolders.ticdcCluster(id).isEmpty())
                         .toList();

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.Outages;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.text.Words;
@@ -174,7 +175,8 @@ final class ToleranceChecks {
     private Set<String> isolatingLabels() {
         Set<String> keys = new TreeSet<>(locationLabels());
         for (Object rule : rules()) {
-            Json.list(rule, "location_labels").forEach(key -> keys.add(lower(key.toString())));
+            Fields.listOrEmpty(rule, "location_labels")
+                    .forEach(key -> keys.add(lower(key.toString())));
         }
         return keys;
     }
@@ -182,7 +184,8 @@ final class ToleranceChecks {
     private Set<String> constrainedLabels() {
         Set<String> keys = new TreeSet<>();
         for (Object rule : rules()) {
-            Json.list(rule, "label_constraints").forEach(c -> keys.add(lower(Json.text(c, "key"))));
+            Fields.listOrEmpty(rule, "label_constraints")
+                    .forEach(c -> keys.add(lower(Json.text(c, "key"))));
         }
         return keys;
     }
@@ -190,7 +193,7 @@ final class ToleranceChecks {
     private List<?> rules() {
         boolean enabled = ClusterConfig.placementRulesEnabled(cluster.replication());
         return enabled
-                ? Json.items(cluster.cached("the placement rules", "config/rules"))
+                ? Fields.items(cluster.cached("the placement rules", "config/rules"))
                 : List.of();
     }
 

@@ -9,9 +9,9 @@ import java.util.function.LongSupplier;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.ScaleOut;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Explanation.Finding;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.SchedulingBlock.Work;
 import org.pdtoolkit.ctl.model.SchedulingPause;
@@ -177,7 +177,7 @@ final class BalanceWait implements WaitCommand.Condition {
     }
 
     private static long balanceOperators(PdClient client) {
-        return Json.items(get(client, "the operators", "operators")).stream()
+        return Fields.items(get(client, "the operators", "operators")).stream()
                 .filter(operator -> operator.toString().matches("(?s)\"?balance-(region|leader).*"))
                 .count();
     }
@@ -200,7 +200,7 @@ final class BalanceWait implements WaitCommand.Condition {
                 new ArrayList<>(SchedulingStops.blocksInSettings(client, temporary));
         all.addAll(
                 SchedulingBlock.missingSchedulers(
-                        Json.items(get(client, "the schedulers", "schedulers"))));
+                        Fields.items(get(client, "the schedulers", "schedulers"))));
         all.addAll(pauses);
         List<Finding> found = new ArrayList<>();
         if (!balance.regionsEven()) {
@@ -290,12 +290,12 @@ final class BalanceWait implements WaitCommand.Condition {
         String id = Long.toUnsignedString(emptiest.store());
         double free = 1 - stores.get(emptiest.store()).usedShare();
         Finding cause;
-        if (free < 1 - JsonNumbers.decimal(schedule, "low-space-ratio", 1)) {
+        if (free < 1 - Fields.decimalOr(schedule, "low-space-ratio", 1)) {
             cause =
                     stuck(
                             "its disk usage is above low-space-ratio",
                             "free disk space on store " + id);
-        } else if (JsonNumbers.decimal(schedule, "tolerant-size-ratio", 0) > 0
+        } else if (Fields.decimalOr(schedule, "tolerant-size-ratio", 0) > 0
                 && !balance.unfinished(empty)) {
             cause =
                     stuck(

@@ -13,10 +13,10 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Explanation;
 import org.pdtoolkit.ctl.model.Explanation.Finding;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.StoreStatus;
@@ -125,7 +125,7 @@ final class SchedulingWaits {
     private static String timeLeft(PdClient client, String id) {
         try {
             double seconds =
-                    JsonNumbers.decimal(
+                    Fields.decimalOr(
                             client.json("get the progress", API + "stores/progress?id=" + id),
                             "left_seconds",
                             0);
@@ -158,7 +158,7 @@ final class SchedulingWaits {
     }
 
     private String whyNotIdle(PdClient client) {
-        int busy = Json.parse(get(client, "operators")) instanceof List<?> list ? list.size() : 0;
+        int busy = Fields.items(Json.parse(get(client, "operators"))).size();
         return whyNotRepaired(client, busy);
     }
 
@@ -200,7 +200,7 @@ final class SchedulingWaits {
         }
         for (String kind : List.of("miss-peer", "down-peer", "extra-peer")) {
             Object page = Json.parse(get(client, "regions/check/" + kind));
-            long count = JsonNumbers.unsigned(page, "count");
+            long count = Fields.unsigned(page, "count");
             if (count > 0) {
                 String head = have(count) + (kind.startsWith("e") ? " an " : " a ") + kind;
                 return cached(
@@ -216,7 +216,7 @@ final class SchedulingWaits {
 
     /** Returns why the first region of a list is not repaired. */
     private static List<Finding> why(PdClient client, Object page) {
-        List<?> regions = Json.list(page, "regions");
+        List<?> regions = Fields.listOrEmpty(page, "regions");
         if (regions.isEmpty()) {
             return List.of();
         }

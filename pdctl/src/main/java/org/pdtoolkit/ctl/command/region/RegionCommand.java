@@ -10,6 +10,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.HealthNotes;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.KeyArgument;
@@ -395,7 +396,7 @@ public final class RegionCommand {
                 noteIfCut(call, Json.parse(body));
             }
             if (call.isForPeople() || call.settings().format() == Format.TABLE) {
-                RegionListing.noteSilentStores(call, Set.of(problem));
+                HealthNotes.afterChecks(call, Set.of(problem));
             }
         }
     }

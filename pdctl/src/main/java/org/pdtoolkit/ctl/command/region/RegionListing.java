@@ -8,20 +8,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.HealthNotes;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.cli.TableOption;
-import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionQueries;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.RegionStates;
-import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.ctl.tidb.TableRanges;
@@ -163,35 +161,10 @@ final class RegionListing {
                                             ? "; " + more + " with a higher --limit"
                                             : ""));
         }
-        noteSilentStores(call, filters.checks());
-    }
-
-    /**
-     * Says what PD's lists of these checks cannot show yet, so that an empty list is no all-clear.
-     */
-    static void noteSilentStores(Invocation call, Set<String> checks) {
-        if (Stream.of("down-peer", "pending-peer", "miss-peer").noneMatch(checks::contains)) {
-            return;
-        }
-        List<Long> silent;
-        try {
-            silent = StoreLiveness.read(call.failFastClient()).in(StoreLiveness.State.SILENT);
-        } catch (CtlException e) {
-            Cancellation.check();
-            call.note("the regions may be worse than this list shows: " + e.getMessage());
-            return;
-        }
-        if (!silent.isEmpty()) {
-            call.note(
-                    ("PD has no heartbeat from %s. TiKV reports a down peer only after ten"
-                                    + " minutes, and never for a region without a quorum; see"
-                                    + " 'pdctl region --store %s' and"
-                                    + " 'pdctl region --check no-quorum'")
-                            .formatted(
-                                    Words.stores(silent),
-                                    silent.stream()
-                                            .map(Long::toUnsignedString)
-                                            .collect(Collectors.joining(","))));
+        HealthNotes.afterChecks(call, filters.checks());
+        if (sorter.offered() > shown && filters.checks().isEmpty()) {
+            // The worst regions may be among those that the limit hides.
+            HealthNotes.afterSummary(call);
         }
     }
 

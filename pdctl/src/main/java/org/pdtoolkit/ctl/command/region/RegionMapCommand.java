@@ -5,10 +5,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.HealthNotes;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.model.RegionSummary;
+import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.ctl.tidb.TableRanges;
 
 /** {@code region map}: draws a heat map of the key space. */
@@ -54,5 +56,12 @@ final class RegionMapCommand {
                 by.equals("store")
                         ? new StoreMap(regions, call.names())
                         : new KeySpaceMap(regions, by, call.names()));
+        long unreported = regions.stream().filter(region -> region.sizeMib() == 0).count();
+        if (unreported > 0) {
+            call.note(
+                    "the map is incomplete: the PD leader has no heartbeat yet of "
+                            + Words.count(unreported, "region"));
+        }
+        HealthNotes.afterSummary(call);
     }
 }

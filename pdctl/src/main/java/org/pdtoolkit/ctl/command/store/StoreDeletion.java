@@ -7,8 +7,8 @@ import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.Request;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.preview.ChangePreview;
 import org.pdtoolkit.ctl.preview.Effect;
@@ -70,7 +70,7 @@ final class StoreDeletion {
             tikv |= holdsReplicas && named;
         }
         long wanted =
-                JsonNumbers.unsigned(
+                Fields.unsigned(
                         call.client().json("get the settings", REPLICATION), "max-replicas");
         if (tikv && !destroyed && left < wanted) {
             throw new CtlException(

@@ -187,8 +187,7 @@ final class StoreRestartCommand {
         StringBuilder command =
                 new StringBuilder(new ShellCommands(call).pdctl("store restart " + RESUME));
         for (String option : List.of(BY, Poller.WAIT, EXEC)) {
-            String value =
-                    option.equals(Poller.WAIT) ? Poller.typedLimit(call) : call.option(option);
+            String value = call.option(option);
             if (value != null && (withGroups || !option.equals(BY))) {
                 command.append(' ').append(option).append(' ').append(ShellCommands.quoted(value));
             }

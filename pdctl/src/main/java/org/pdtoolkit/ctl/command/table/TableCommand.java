@@ -6,6 +6,7 @@ import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.HealthNotes;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.cli.TableOption;
@@ -183,6 +184,7 @@ public final class TableCommand {
             call.note(catalog.note());
         }
         noteGaps(call, runs, selection.filter().isAll() ? List.of(KeySpan.ALL) : List.of());
+        HealthNotes.afterSummary(call);
     }
 
     private static void show(Invocation call, TableRanges ranges, Schema schema) {

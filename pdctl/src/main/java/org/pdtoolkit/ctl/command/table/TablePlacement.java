@@ -63,6 +63,9 @@ final class TablePlacement {
     /** The number of regions without a quorum. */
     long unavailableCount;
 
+    /** The number of regions whose health a new PD leader does not know yet. */
+    long unreportedCount;
+
     /** The number of regions with a replica on a TiFlash store. */
     long tiflashRegions;
 
@@ -111,6 +114,7 @@ final class TablePlacement {
         } else if (health == RegionHealth.State.NO_LEADER || region.leader() == null) {
             problems.add("has no known leader");
         }
+        unreportedCount += health == RegionHealth.State.NOT_REPORTED ? 1 : 0;
         for (Peer peer : region.peers()) {
             boolean leads = region.leader() != null && region.leader().id() == peer.id();
             stores.merge(peer.storeId(), new Share(leads ? 1 : 0, 1), Share::plus);

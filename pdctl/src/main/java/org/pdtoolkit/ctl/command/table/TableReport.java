@@ -91,7 +91,11 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
         }
         remarks.add(
                 (placement.unhealthyCount == 0
-                                ? "No unhealthy regions"
+                                ? placement.unreportedCount == 0
+                                        ? "No unhealthy regions"
+                                        : "The health of "
+                                                + Words.count(placement.unreportedCount, "region")
+                                                + " is not known yet"
                                 : Words.count(placement.unhealthyCount, "unhealthy region")
                                         + "; 'pdctl explain region ID' says why")
                         + (placement.hot.isEmpty() ? ". No hot regions." : "."));

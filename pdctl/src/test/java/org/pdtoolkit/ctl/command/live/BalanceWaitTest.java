@@ -33,7 +33,7 @@ class BalanceWaitTest {
                         "regions/check/miss-peer",
                         "regions/check/down-peer",
                         "regions/check/extra-peer")
-                .forEach(path -> pages.put(path, "{}"));
+                .forEach(path -> pages.put(path, "{'count':0}"));
         pages.put("config/replicate", "{'enable-placement-rules':'true'}");
         pages.put("operators", "[]");
         pages.put("config/temporary", "[]");
