@@ -25,6 +25,7 @@
     <module>pd-node</module>
     <module>pdctl/client</module>
     <module>pdctl</module>
+    <module>pdctl/dist</module>
   </modules>
 
   <properties>
@@ -433,6 +434,23 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.8.0</version>
+          <executions>
+            <execution>
+              <phase>package</phase>
+              <goals>
+                <goal>single</goal>
+              </goals>
+              <configuration>
+                <descriptors>
+                  <descriptor>archive.xml</descriptor>
+                </descriptors>
+                <finalName>${dist.name}</finalName>
+                <appendAssemblyId>false</appendAssemblyId>
+                <attach>false</attach>
+                <tarLongFileMode>gnu</tarLongFileMode>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -443,6 +461,23 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
           <version>2.7.1</version>
+          <executions>
+            <execution>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>add-third-party</goal>
+              </goals>
+              <configuration>
+                <acceptPomPackaging>true</acceptPomPackaging>
+                <excludedGroups>org\.pdtoolkit</excludedGroups>
+                <includedScopes>compile,runtime</includedScopes>
+                <failOnMissing>true</failOnMissing>
+                <force>true</force>
+                <fileTemplate>${dist.root}/pd-node/dist/third-party.ftl</fileTemplate>
+                <outputDirectory>${project.build.directory}</outputDirectory>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -453,6 +488,11 @@
           <groupId>org.vafer</groupId>
           <artifactId>jdeb</artifactId>
           <version>1.15</version>
+        </plugin>
+        <plugin>
+          <groupId>de.dentrassi.maven</groupId>
+          <artifactId>rpm</artifactId>
+          <version>1.13.0</version>
         </plugin>
         <plugin>
           <groupId>org.xolstice.maven.plugins</groupId>

@@ -1,4 +1,5 @@
-# Functions shared by the scripts. Source this file; do not run it. Needs Bash 4 and coreutils.
+# Functions shared by the scripts. Source this file; do not run it.
+# What the launchers call must work with macOS's Bash 3.2. Nothing here may need GNU's tools or /proc.
 # shellcheck shell=bash disable=SC2034
 
 # The root of the checkout, or PREFIX/lib/pd-toolkit in an installed copy.
@@ -6,7 +7,7 @@
 root=${BASH_SOURCE[0]}
 [[ $root == /* && $root != */../* && ! -L $root ]] || root="$(readlink -f "$root")"
 root="${root%/scripts/lib.sh}"
-if [[ -d $root/pd-node/lib ]]; then
+if [[ -d $root/pd-node/lib || -d $root/pdctl/lib ]]; then
     installed=true node_dist="$root/pd-node" ctl_dist="$root/pdctl"
     missing_jars="jars are missing in $root; install pd-toolkit again"
 else
@@ -24,12 +25,19 @@ fail() {
     exit "$code"
 }
 
+# Exits if this Bash is too old for a script other than the launchers: require_new_bash PROGRAM.
+require_new_bash() {
+    ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] >= 404)) ||
+        fail 2 "$1: needs Bash 4.4 or newer, but this is ${BASH_VERSION%%(*}; on macOS, run 'brew install bash'"
+}
+
 # Sets java to the launcher in JAVA_HOME, the packaged runtime or PATH, java_major to its major version,
 # and java_build to a string that identifies this JVM: find_java PROGRAM [ARCHIVE].
 # ARCHIVE.for names the JVM that created the archive. If that JVM is in use, no subprocess is needed
 # to resolve its path.
 find_java() {
     local real='' packaged=$root/runtime/bin/java
+    local missing="$1: java not found; install Java 17 or newer, or set JAVA_HOME"
     java_major=0
     if [[ -r ${2:-}.for ]]; then
         read -r real _ <"$2.for" || true
@@ -40,8 +48,12 @@ find_java() {
     elif [[ -n ${JAVA_HOME:-} && ! -x $packaged ]]; then
         fail 2 "$1: JAVA_HOME is $JAVA_HOME, which has no bin/java"
     elif [[ ! -x $packaged ]]; then
-        hash java 2>/dev/null || fail 2 "$1: java not found; install Java 17 or newer, or set JAVA_HOME"
-        java=${BASH_CMDS[java]}
+        hash java 2>/dev/null || fail 2 "$missing"
+        if ((BASH_VERSINFO[0] >= 4)); then java=${BASH_CMDS[java]}; else java=$(hash -t java); fi
+        # macOS has this program even without a JDK. It only starts the default one.
+        if [[ $java == /usr/bin/java && -x /usr/libexec/java_home ]]; then
+            java=$(/usr/libexec/java_home 2>/dev/null)/bin/java || fail 2 "$missing"
+        fi
         describe_java "$real"
     fi
     # An unusable JAVA_HOME, which is often meant for another program, does not displace the runtime.
@@ -114,6 +126,8 @@ jars_unchanged() {
 list_inputs() (
     cd "$root" || exit
     local poms=(*/pom.xml) describe=(-exec env TZ=UTC0 stat -c '%a|%s|%y|%n' {} +)
+    # BSD's stat has other options.
+    stat -c %s . >/dev/null 2>&1 || describe=(-exec stat -f '%Lp|%z|%Fm|%N' {} +)
     {
         find pom.xml .mvn "$@" -name target -prune -o ! -type d "${describe[@]}"
         find "${poms[@]%/*}" \( -name target ! -path '*/src/*' -o -path '*/src/test' \) -prune -o \
@@ -244,7 +258,7 @@ add_common_flags() {
     local archive=$1 flag=${2:-SharedArchiveFile} made_for=''
     # The locale determines how the JVM decodes arguments and file names, and the language of
     # operating system error messages.
-    { export LC_ALL=C.UTF-8; } 2>/dev/null
+    if [[ $OSTYPE == darwin* ]]; then export LC_ALL=en_US.UTF-8; else export LC_ALL=C.UTF-8; fi 2>/dev/null
     unset LANGUAGE
     # Keep warnings about a mismatched archive off standard output.
     jvm_flags+=(-Xlog:disable '-Xlog:all=error,cds*=off:stderr')
@@ -286,7 +300,7 @@ http_status() {
 http_get() (
     exec 2>/dev/null {connection}<>"/dev/tcp/127.0.0.1/$1" || exit 1
     printf 'GET %s HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n' "$2" >&"$connection"
-    timeout 30 cat <&"$connection"
+    run_limited 30 cat <&"$connection"
 )
 
 # Posts a JSON body on loopback and sets status and reply: http_post PORT PATH BODY.
@@ -337,3 +351,21 @@ wait_gone() {
     done
     return 1
 }
+
+# Runs a program, and kills it after some time: run_limited SECONDS PROGRAM... Returns 124 then, like
+# GNU's timeout, which macOS lacks.
+run_limited() (
+    local child end=$((SECONDS + $1))
+    "${@:2}" <&0 &
+    child=$!
+    # A background process ignores Ctrl-C.
+    trap 'kill -KILL "$child" 2>/dev/null; exit 130' INT TERM
+    while kill -0 "$child" 2>/dev/null; do
+        if ((SECONDS > end)); then
+            { kill -KILL "$child" && wait "$child"; } 2>/dev/null || true
+            exit 124
+        fi
+        sleep 0.02
+    done
+    wait "$child"
+)

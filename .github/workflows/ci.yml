@@ -13,7 +13,7 @@ permissions:
 jobs:
   test:
     name: ${{ matrix.name }}
-    runs-on: ubuntu-24.04
+    runs-on: ${{ matrix.system || 'ubuntu-24.04' }}
     timeout-minutes: 60
     strategy:
       fail-fast: false
@@ -21,6 +21,13 @@ jobs:
         include:
           - name: readme
             command: scripts/playground --stores 4 --workload tidb --detach && scripts/test && scripts/pdctl tso now
+          # The launchers run with the system's Bash 3.2.
+          - name: macos
+            system: macos-15
+            command: >-
+              brew install bash && scripts/playground --stores 4 --workload tidb --detach && scripts/test &&
+              /bin/bash scripts/pd-node --version && tar -xzf "$(scripts/package --pdctl)" &&
+              /bin/bash pdctl-*/bin/pdctl doctor
           # Installing packages and creating namespaces need root. One job runs all parts, because they share the budget of starts.
           - name: ci
             command: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" bash .ci/run

@@ -14,7 +14,7 @@
   <artifactId>pd-dist</artifactId>
   <packaging>pom</packaging>
   <name>pd-dist</name>
-  <description>The release archive and the Debian package of pd-toolkit.</description>
+  <description>The release archive, the .deb and the .rpm of pd-toolkit.</description>
 
   <properties>
     <dist.root>${project.basedir}/../..</dist.root>
@@ -22,6 +22,8 @@
     <dist.name>pd-toolkit-${project.version}</dist.name>
     <dist.architecture>all</dist.architecture>
     <dist.depends>default-jre-headless (>= 2:1.17) | java17-runtime-headless</dist.depends>
+    <dist.rpm.architecture>noarch</dist.rpm.architecture>
+    <dist.rpm.requires>(java-17-headless or java-21-headless or java-25-headless)</dist.rpm.requires>
   </properties>
 
   <dependencies>
@@ -59,6 +61,7 @@
       </activation>
       <properties>
         <dist.depends>libc6, libstdc++6, zlib1g</dist.depends>
+        <dist.rpm.requires>(glibc and libstdc++ and zlib)</dist.rpm.requires>
       </properties>
     </profile>
     <profile>
@@ -95,23 +98,6 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>prepare-package</phase>
-                <goals>
-                  <goal>add-third-party</goal>
-                </goals>
-                <configuration>
-                  <acceptPomPackaging>true</acceptPomPackaging>
-                  <excludedGroups>org\.pdtoolkit</excludedGroups>
-                  <includedScopes>compile,runtime</includedScopes>
-                  <failOnMissing>true</failOnMissing>
-                  <force>true</force>
-                  <fileTemplate>${project.basedir}/third-party.ftl</fileTemplate>
-                  <outputDirectory>${project.build.directory}</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
           <plugin>
             <groupId>org.cyclonedx</groupId>
@@ -137,6 +123,7 @@
             <artifactId>maven-assembly-plugin</artifactId>
             <executions>
               <execution>
+                <id>rpm-files</id>
                 <phase>package</phase>
                 <goals>
                   <goal>single</goal>
@@ -145,10 +132,13 @@
                   <descriptors>
                     <descriptor>archive.xml</descriptor>
                   </descriptors>
-                  <finalName>${dist.name}</finalName>
+                  <formats>
+                    <format>dir</format>
+                  </formats>
+                  <outputDirectory>${dist.generated}/rpm</outputDirectory>
+                  <finalName>files</finalName>
                   <appendAssemblyId>false</appendAssemblyId>
                   <attach>false</attach>
-                  <tarLongFileMode>gnu</tarLongFileMode>
                 </configuration>
               </execution>
             </executions>
@@ -203,6 +193,121 @@
                       </mapper>
                     </data>
                   </dataSet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>de.dentrassi.maven</groupId>
+            <artifactId>rpm</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>rpm</goal>
+                </goals>
+                <configuration>
+                  <packageName>pd-toolkit</packageName>
+                  <architecture>${dist.rpm.architecture}</architecture>
+                  <summary>Placement Driver for TiKV and TiDB</summary>
+                  <description>The server pd-node, and its command-line client and shell pdctl.</description>
+                  <group>Applications/Databases</group>
+                  <license>Apache-2.0</license>
+                  <packager>pd-toolkit maintainers</packager>
+                  <attach>false</attach>
+                  <evalHostname>false</evalHostname>
+                  <skipSigning>true</skipSigning>
+                  <requires>
+                    <require><name>${dist.rpm.requires}</name></require>
+                    <require><name>bash</name></require>
+                    <require><name>systemd</name></require>
+                  </requires>
+                  <!-- During an upgrade's %post, the old jars are still on the class path. -->
+                  <afterTransaction><file>${dist.generated}/rpm/postinst</file></afterTransaction>
+                  <beforeRemoval><file>${dist.generated}/rpm/prerm</file></beforeRemoval>
+                  <afterRemoval><file>${dist.generated}/rpm/postrm</file></afterRemoval>
+                  <generateIntermediateDirectories>
+                    <baseDirectory>/etc/pd-node</baseDirectory>
+                  </generateIntermediateDirectories>
+                  <entries>
+                    <entry>
+                      <name>/usr</name>
+                      <collect>
+                        <from>${dist.generated}/rpm/files/files</from>
+                        <directories>false</directories>
+                        <symbolicLinks>true</symbolicLinks>
+                        <excludes>
+                          <exclude>install</exclude>
+                          <exclude>**/pd-toolkit/**</exclude>
+                        </excludes>
+                      </collect>
+                      <ruleset>files</ruleset>
+                    </entry>
+                    <entry>
+                      <!-- The package owns only these directories. -->
+                      <name>/usr</name>
+                      <collect>
+                        <from>${dist.generated}/rpm/files/files</from>
+                        <directories>true</directories>
+                        <symbolicLinks>true</symbolicLinks>
+                        <includes><include>**/pd-toolkit/**</include></includes>
+                      </collect>
+                      <ruleset>files</ruleset>
+                    </entry>
+                    <entry>
+                      <name>/etc/pd-node/pd-node.toml</name>
+                      <file>${dist.root}/scripts/systemd/pd-node.toml</file>
+                      <configuration>true</configuration>
+                      <noreplace>true</noreplace>
+                    </entry>
+                  </entries>
+                  <!-- The plugin does not copy modes. ArchiveTest compares them with those of the .deb. -->
+                  <rulesets>
+                    <ruleset>
+                      <id>files</id>
+                      <rules>
+                        <rule>
+                          <when><type>file</type><prefix>/usr/lib/pd-toolkit/scripts/pd</prefix></when>
+                          <mode>0755</mode>
+                        </rule>
+                        <rule>
+                          <when><type>file</type><prefix>/usr/lib/pd-toolkit/scripts/class-data</prefix></when>
+                          <mode>0755</mode>
+                        </rule>
+                        <rule>
+                          <when><type>file</type><prefix>/usr/lib/pd-toolkit/runtime/bin/</prefix></when>
+                          <mode>0755</mode>
+                        </rule>
+                        <rule>
+                          <when><type>file</type><prefix>/usr/lib/pd-toolkit/runtime/lib/jspawnhelper</prefix></when>
+                          <mode>0755</mode>
+                        </rule>
+                        <rule>
+                          <when><suffix>/playground</suffix><prefix>/usr/lib/pd-toolkit/scripts/</prefix></when>
+                          <mode>0755</mode>
+                        </rule>
+                        <rule>
+                          <when><type>file</type><prefix>/usr/share/doc/</prefix></when>
+                          <documentation>true</documentation>
+                        </rule>
+                        <rule>
+                          <when><type>file</type><prefix>/usr/share/man/</prefix></when>
+                          <documentation>true</documentation>
+                        </rule>
+                        <rule>
+                          <!-- scripts/class-data sets the time of the jars. -->
+                          <when><suffix>.jar</suffix></when>
+                          <verify>
+                            <fileDigest>true</fileDigest>
+                            <size>true</size>
+                            <user>true</user>
+                            <group>true</group>
+                            <mode>true</mode>
+                          </verify>
+                        </rule>
+                      </rules>
+                    </ruleset>
+                  </rulesets>
                 </configuration>
               </execution>
             </executions>

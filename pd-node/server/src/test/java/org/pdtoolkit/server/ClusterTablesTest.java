@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.server.observe.Logging;
@@ -22,6 +24,7 @@ class ClusterTablesTest {
     @TempDir private Path directory;
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux: /proc")
     void reportsTheAnnouncedVersionAndDescribesTheHost() throws IOException {
         try (GuardedNode node = new GuardedNode(directory, "--announced-version=v8.5.77")) {
             for (String path : List.of("version", "status", "members")) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
@@ -463,7 +464,8 @@ class HttpApiTest {
         }
         String line = "(?:[a-z_]+(?:\\{[^}]*\\})? \\S+|# (?:HELP|TYPE) .+)";
         answer.body().lines().forEach(text -> assertTrue(text.matches(line), text));
-        assertTrue(answer.body().contains("\nprocess_resident_memory_bytes "));
+        assertEquals(
+                OS.LINUX.isCurrentOs(), answer.body().contains("\nprocess_resident_memory_bytes "));
         assertTrue(answer.body().contains("\njvm_memory_bytes_used{area=\"heap\"} "));
     }
 

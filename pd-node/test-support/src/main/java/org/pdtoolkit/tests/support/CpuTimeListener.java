@@ -26,12 +26,17 @@ public final class CpuTimeListener implements TestExecutionListener {
     /** The position of utime after the process name; stime, cutime and cstime follow it. */
     private static final int FIRST_TIME = 11;
 
+    /** Only Linux has this file. */
+    private static final Path STAT = Path.of("/proc/self/stat");
+
     private final String part = System.getProperty("test.part");
     private final Map<TestIdentifier, Long> ticksAtStart = new ConcurrentHashMap<>();
 
     @Override
     public void executionStarted(TestIdentifier test) {
-        if (part != null && test.getSource().orElse(null) instanceof ClassSource) {
+        if (part != null
+                && Files.isReadable(STAT)
+                && test.getSource().orElse(null) instanceof ClassSource) {
             ticksAtStart.put(test, ticks());
         }
     }
@@ -53,7 +58,7 @@ public final class CpuTimeListener implements TestExecutionListener {
 
     private static long ticks() {
         try {
-            return ticks(Files.readString(Path.of("/proc/self/stat")));
+            return ticks(Files.readString(STAT));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -131,6 +131,32 @@ class ArchiveTest {
         InstalledManualTest.assertLinksResolve(home.resolve("deb/usr/share/doc/pd-toolkit"));
     }
 
+    @Test
+    void theRpmHasTheFilesAndModesOfTheDebianPackage() throws IOException {
+        assumeTrue(shell.succeeds("command -v rpm"), "rpm is not installed");
+        Files.copy(Packages.deb(), home.resolve("a.deb"));
+        Files.copy(Packages.rpm(), home.resolve("a.rpm"));
+
+        shell.run(
+                """
+                dpkg-deb -c a.deb | awk '/^-/ { print $1, $2, $3, substr($6, 2) }
+                    /^l/ { print substr($6, 2), $8 }' |
+                    grep -vE '/(lintian/.*|copyright|changelog.gz)$' | sort >deb
+                rpm -qlvp a.rpm | awk '/^-/ { print $1, $3 "/" $4, $5, $9 }
+                    /^l/ { print $9, $11 }' | sort | diff deb -
+                """);
+    }
+
+    @Test
+    @Tag("release")
+    void theRpmPassesRpmlint() throws IOException {
+        assumeTrue(shell.succeeds("command -v rpmlint"), "rpmlint is not installed");
+        Files.copy(Packages.rpm(), home.resolve(Packages.rpm().getFileName()));
+        Files.copy(GuideHost.ROOT.resolve("pd-node/dist/rpmlint.toml"), home.resolve("lint.toml"));
+
+        shell.run("rpmlint --strict --config lint.toml *.rpm");
+    }
+
     private void assertShipped(String source, String names, String target) throws IOException {
         try (Stream<Path> files = Files.list(GuideHost.ROOT.resolve(source))) {
             List<String> checks =

@@ -24,7 +24,7 @@ class BuildScriptsTest {
 
     private static final String SET_UP =
             """
-            mkdir -p .mvn bin man scripts pdctl pd-node/{dist,docs,raft/src/{main/target,test}}
+            mkdir -p .mvn bin man scripts pdctl/dist pd-node/{dist,docs,raft/src/{main/target,test}}
             touch {.,pdctl,pd-node,pd-node/raft}/pom.xml .mvn/jvm.config LICENSE man/pdctl.1 \\
                 pd-node/{dist/generate,docs/A.md,raft/src/{main/{A,target/B},test/C}}
             cp "$scripts"/{build,package,lib.sh} scripts
@@ -37,9 +37,12 @@ class BuildScriptsTest {
             mkdir -p pd-node/raft/target/$classes {pd-node/server,pdctl}/target/dist/lib
             cp -Ru pd-node/raft/src/main/. pd-node/raft/target/$classes
             touch {pd-node/server,pdctl}/target/dist/lib/pd.jar
+            [[ $* == *pdctl/dist* ]] || exit 0
+            mkdir -p pdctl/dist/target
+            touch pdctl/dist/target/pdctl-0.tar.gz
             [[ $* == *pd-node/dist* ]] || exit 0
             mkdir -p pd-node/dist/target
-            touch pd-node/dist/target/{pd-toolkit-0.tar.gz,pd-toolkit_0_all.deb}
+            touch pd-node/dist/target/pd-toolkit{-0.tar.gz,_0_all.deb,-0.noarch.rpm}
             END
             chmod +x bin/mvn scripts/class-data
             """;
@@ -75,6 +78,15 @@ class BuildScriptsTest {
         assertTrue(clean.contains(flag + " "), clean);
         assertTrue(
                 builds("echo >>LICENSE; scripts/build --force").get(0).contains(flag + "-dirty "));
+    }
+
+    @Test
+    void pdctlIsPackagedWithoutTheServer() {
+        builds("scripts/build");
+        List<String> builds = builds("echo >>pom.xml; test -e \"$(scripts/package --pdctl)\"");
+
+        assertEquals(List.of(false), builds.stream().map(run -> run.contains("pd-node/")).toList());
+        assertEquals(1, builds("scripts/build; scripts/build").size());
     }
 
     @Test

@@ -18,6 +18,8 @@ import org.pdtoolkit.tests.support.Ports;
 class InstallGuideTest {
     private static final String BUILD = "Build the packages";
     private static final String DEB = "From the Debian package";
+    private static final String RPM = "From the rpm";
+    private static final String ERASE = "Remove the rpm";
     private static final String ARCHIVE = "From the archive";
     private static final String PREFIX = "Another prefix";
     private static final String CLONE = "From a clone";
@@ -41,6 +43,33 @@ class InstallGuideTest {
             dpkg-deb -Znone --build next pd-toolkit_999_all.deb
             """;
 
+    /** Installs an earlier version with a jar of another name, and edits its configuration. */
+    private static final String OLDER_RPM =
+            """
+            cat >old.spec <<'END'
+            Name: pd-toolkit
+            Version: 0.1
+            Release: 1
+            Summary: old
+            License: Apache-2.0
+            BuildArch: noarch
+            %description
+            %install
+            install -Dm 644 /dev/null %{buildroot}/usr/lib/pd-toolkit/pdctl/lib/pdctl-0.1.jar
+            install -Dm 644 /dev/null %{buildroot}/etc/pd-node/pd-node.toml
+            %files
+            /usr/lib/pd-toolkit
+            %config(noreplace) /etc/pd-node/pd-node.toml
+            END
+            rpmbuild -bb old.spec
+            rpm -i --nodeps ~/rpmbuild/RPMS/noarch/*.rpm
+            echo '# edited' >/etc/pd-node/pd-node.toml
+            """;
+
+    /** Debian's rpm knows none of the installed packages, so it cannot check the dependencies. */
+    private static final String DNF =
+            "dnf() { rpm $([[ $1 == install ]] && echo -U || echo --erase) --nodeps \"$3\"; }\n";
+
     @TempDir private Path directory;
 
     private Guide guide;
@@ -50,7 +79,18 @@ class InstallGuideTest {
         try (GuideHost host = new GuideHost(directory.resolve("host"))) {
             guide = host.guide("install.md");
         }
-        guide.assertAllRan(BUILD, DEB, ARCHIVE, PREFIX, CLONE, NEW_JAVA, PURGE, UNINSTALL);
+        guide.assertAllRan(
+                PortabilityTest.ONLY_PDCTL,
+                BUILD,
+                DEB,
+                RPM,
+                ERASE,
+                ARCHIVE,
+                PREFIX,
+                CLONE,
+                NEW_JAVA,
+                PURGE,
+                UNINSTALL);
     }
 
     private String commands(String heading) {
@@ -115,6 +155,36 @@ class InstallGuideTest {
                             "/var/lib/pd-node"),
                     system.run(OWN_FILES).lines().filter(file -> !before.contains(file)).toList());
             system.run("test -s /var/lib/pd-node/pd1/FORMAT");
+        }
+    }
+
+    @Test
+    void theRpmKeepsDataAndConfigurationThroughAnUpgradeAndARemoval() throws IOException {
+        try (ScratchSystem system = new ScratchSystem(directory)) {
+            system.run(OLDER_RPM);
+            assertTrue(system.run(DNF + commands(RPM)).contains("Version: v" + Packages.VERSION));
+            assertEquals("", system.run("rpm --verify --nodeps --noconfig pd-toolkit"));
+            Packages.assertArchivesAreMapped(system.run(Packages.mainClassSources("/usr/bin")));
+            String start =
+                    "for n in 1 2 3; do systemctl start pd-node@pd$n; done; pdctl wait ready --members 3";
+            system.run("cp /usr/share/pd-toolkit/examples/pd[123].toml /etc/pd-node; " + start);
+            String id = "pdctl member --jq .header.cluster_id";
+            String cluster = system.run(id);
+
+            assertTrue(
+                    system.run("rpm --reinstall --nodeps pd-toolkit-*.rpm")
+                            .contains("keep the old version"));
+            assertEquals(cluster, system.run(id));
+            assertEquals("# edited", system.run("cat /etc/pd-node/pd-node.toml"));
+            Packages.assertArchivesAreMapped(system.run(Packages.mainClassSources("/usr/bin")));
+
+            system.run("systemctl stop 'pd-node@*'\n" + DNF + commands(ERASE));
+            assertEquals(
+                    List.of(),
+                    system.run(OWN_FILES).lines().filter(file -> file.startsWith("/usr")).toList());
+            assertEquals("# edited", system.run("cat /etc/pd-node/pd-node.toml.rpmsave"));
+            system.run(DNF + commands(RPM) + start);
+            assertEquals(cluster, system.run(id));
         }
     }
 

@@ -39,8 +39,20 @@ final class Packages {
         return built("pd-toolkit_" + VERSION + "_all.deb");
     }
 
+    static Path rpm() {
+        return built("pd-toolkit-" + VERSION + "-1.noarch.rpm");
+    }
+
+    static Path pdctlArchive() {
+        return built("pdctl", "pdctl-" + VERSION + ".tar.gz");
+    }
+
     private static Path built(String name) {
-        Path file = GuideHost.ROOT.resolve("pd-node/dist/target").resolve(name);
+        return built("pd-node", name);
+    }
+
+    private static Path built(String module, String name) {
+        Path file = GuideHost.ROOT.resolve(module + "/dist/target").resolve(name);
         assumeTrue(Files.exists(file), name + " is not built; run scripts/package");
         return file;
     }

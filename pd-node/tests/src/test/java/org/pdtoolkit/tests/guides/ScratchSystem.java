@@ -31,7 +31,7 @@ final class ScratchSystem implements AutoCloseable {
             mount -t tmpfs run root/run
             [ ! -d "root$2" ] || mount -t tmpfs checkout "root$2"
             mkdir -p root/downloads root/stand-ins/run
-            cp "$3" "$4" root/downloads
+            cp "${@:3}" root/downloads
             ip link set lo up
             for n in 1 2 3; do ip address add 10.0.1.1$n/32 dev lo; done
             echo booted
@@ -87,7 +87,8 @@ final class ScratchSystem implements AutoCloseable {
                                 scratch.toString(),
                                 GuideHost.ROOT.toString(),
                                 Packages.archive().toString(),
-                                Packages.deb().toString())
+                                Packages.deb().toString(),
+                                Packages.rpm().toString())
                         .redirectErrorStream(true)
                         .start();
         assertEquals("booted", holder.inputReader().readLine());
