@@ -2,7 +2,6 @@ package org.pdtoolkit.tests.guides;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.process.KvWriter;
 import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tests.process.PreviousRelease;
 import org.pdtoolkit.tests.process.TsoClient;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Elections;
@@ -25,14 +25,9 @@ import org.pdtoolkit.tests.support.Elections;
 /**
  * Upgrades three members from an older release with {@code pd-rolling-restart}, under timestamp and
  * KV load, and then goes back. On the way, {@link BuildComparison} compares the two builds.
- *
- * <p>The release is built from this repository's history into {@code target/releases}. The system
- * property {@code upgrade.from} names a built checkout to use instead.
  */
 @Tag("release")
 class RollingUpgradeTest {
-    /** The commit of the previous release, 0.8.0. */
-    private static final String RELEASE = "cad60bc6";
 
     private static final String LEADER_CHANGES = "pdctl member history -o raw --jq '.[].cause'";
 
@@ -60,7 +55,7 @@ class RollingUpgradeTest {
     }
 
     private void upgradeAndGoBack(boolean timed) throws Exception {
-        release = release();
+        release = PreviousRelease.checkout();
         String old =
                 "#!/usr/bin/env bash\nPD_NODE_JAVA_OPTS='-Xmx256m -XX:TieredStopAtLevel=1' exec '"
                         + release.resolve("scripts/pd-node")
@@ -157,55 +152,5 @@ class RollingUpgradeTest {
 
     private static long gapMillis(TsoClient client, long from, long until) {
         return TimeUnit.NANOSECONDS.toMillis(client.history().longestGapNanos(from, until));
-    }
-
-    private static Path release() throws IOException, InterruptedException {
-        String given = System.getProperty("upgrade.from", "");
-        if (!given.isEmpty()) {
-            return Path.of(given).toAbsolutePath();
-        }
-        Path checkout = GuideHost.ROOT.resolve("target/releases/" + RELEASE);
-        assumeTrue(
-                succeeds("git", "cat-file", "-e", RELEASE),
-                "the git history lacks " + RELEASE + "; set -Dupgrade.from to a built checkout");
-        if (!Files.exists(checkout)) {
-            assertTrue(
-                    succeeds(
-                            "git",
-                            "clone",
-                            "-q",
-                            "--shared",
-                            "--no-checkout",
-                            ".",
-                            checkout.toString()));
-        }
-        assertTrue(succeeds("git", "-C", checkout.toString(), "checkout", "-q", RELEASE));
-        // Only the server and pdctl, without the checks and the class-data archives that
-        // scripts/build would add.
-        assertTrue(
-                succeeds(
-                        "mvn",
-                        "--batch-mode",
-                        "--quiet",
-                        "--file=" + checkout.resolve("pom.xml"),
-                        "--projects=pd-node/server,pdctl",
-                        "--also-make",
-                        "-Dmaven.test.skip=true",
-                        "-Danalysis.skip",
-                        "-Dstyle.skip",
-                        "package"),
-                "cannot build " + checkout);
-        return checkout;
-    }
-
-    private static boolean succeeds(String... command) throws IOException, InterruptedException {
-        Process process =
-                new ProcessBuilder(command)
-                        .directory(GuideHost.ROOT.toFile())
-                        .redirectErrorStream(true)
-                        .start();
-        process.getOutputStream().close();
-        process.getInputStream().transferTo(System.out);
-        return process.waitFor() == 0;
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,13 +27,22 @@ final class TidbProcess implements AutoCloseable {
     private final Process process;
 
     TidbProcess(String binary, Path directory, List<String> pdUrls) throws IOException {
+        this(binary, directory, pdUrls, "");
+    }
+
+    /** Starts TiDB with further sections of its configuration. */
+    TidbProcess(String binary, Path directory, List<String> pdUrls, String settings)
+            throws IOException {
         Files.createDirectories(directory);
+        Path config =
+                Files.writeString(
+                        directory.resolve("tidb.toml"), Files.readString(CONFIG) + settings);
         ProcessBuilder builder =
                 new ProcessBuilder(
                         binary,
-                        "--config=" + CONFIG,
+                        "--config=" + config,
                         "--store=tikv",
-                        "--path=" + String.join(",", pdUrls).replace("http://", ""),
+                        "--path=" + String.join(",", pdUrls).replaceAll("https?://", ""),
                         "--host=127.0.0.1",
                         "--advertise-address=127.0.0.1",
                         "-P=" + port,
@@ -54,9 +64,11 @@ final class TidbProcess implements AutoCloseable {
                 BOOTSTRAP_TIMEOUT,
                 () -> {
                     assertTrue(process.isAlive(), "TiDB has exited; see its log");
-                    try {
-                        return get("/status").statusCode() == 200;
-                    } catch (UncheckedIOException notListening) {
+                    // The SQL port needs no certificate, and greets only once TiDB serves.
+                    try (Socket socket = new Socket("127.0.0.1", port)) {
+                        socket.setSoTimeout(1_000);
+                        return socket.getInputStream().read() >= 0;
+                    } catch (IOException notServing) {
                         return false;
                     }
                 });

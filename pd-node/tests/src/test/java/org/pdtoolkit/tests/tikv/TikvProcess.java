@@ -61,11 +61,16 @@ final class TikvProcess implements AutoCloseable {
     }
 
     void start() {
+        start("");
+    }
+
+    /** Starts the store with further sections of its configuration. */
+    void start(String settings) {
         try {
             Files.createDirectories(directory);
             Files.writeString(
                     directory.resolve("tikv.toml"),
-                    Files.readString(PLAYGROUND_CONFIG) + SMALL_REGIONS);
+                    Files.readString(PLAYGROUND_CONFIG) + SMALL_REGIONS + settings);
             process = builder.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
