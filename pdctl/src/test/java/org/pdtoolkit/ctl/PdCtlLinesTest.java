@@ -26,7 +26,7 @@ class PdCtlLinesTest {
 
     @BeforeEach
     void serve() {
-        String store = "{\"store\":{\"labels\":[{\"key\":\"zone\",\"value\":\"z1\"}]}}";
+        String store = "{\"store\":{\"id\":1,\"labels\":[{\"key\":\"zone\",\"value\":\"z1\"}]}}";
         pd.on("GET " + API + "stores", 200, "{\"stores\":[" + store + "]}")
                 .on("GET " + API + "config", 200, CONFIG)
                 .on("GET " + API + "config/replicate", 200, "{}")

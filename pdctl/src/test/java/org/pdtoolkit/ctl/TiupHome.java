@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,6 +46,10 @@ final class TiupHome {
     private final Map<String, String> environment;
 
     TiupHome(Path directory) throws IOException {
+        Process tar = new ProcessBuilder("sh", "-c", "tar --version | grep -q GNU").start();
+        assumeTrue(
+                tar.onExit().join().exitValue() == 0,
+                "needs Linux with GNU's tools, as TiUP's hosts have");
         this.directory = directory;
         environment =
                 Map.of(

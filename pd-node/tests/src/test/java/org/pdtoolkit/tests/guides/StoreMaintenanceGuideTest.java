@@ -63,7 +63,7 @@ class StoreMaintenanceGuideTest {
             test $code = 130
             """;
 
-    private static final String ZONES = "replication.location-labels = [\"zone\"]";
+    private static final String ZONES = "[replication]\nlocation-labels = [\"zone\"]";
 
     private static final String EVICTED =
             "pdctl -r --jq '.[\"store-id-ranges\"] | keys | join(\",\")'"
