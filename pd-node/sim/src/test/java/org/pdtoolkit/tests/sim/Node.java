@@ -35,7 +35,7 @@ import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
  */
 final class Node {
     /** Unwinds the tasks that were running when the process died. */
-    private static final class Killed extends Error {
+    static final class Killed extends Error {
         private static final long serialVersionUID = 1L;
 
         Killed() {

@@ -61,9 +61,27 @@ class ServerSimulation implements Scenario {
         gc.start();
         play();
         world.check(
-                FailureLog.entries().equals(internalErrors),
+                FailureLog.entries().stream()
+                        .allMatch(
+                                entry ->
+                                        internalErrors.contains(entry)
+                                                || addsOnlyAKill(entry, internalErrors)),
                 () -> "a server caught an internal error: " + FailureLog.entries());
         stores.model.counts().forEach(world::count);
+    }
+
+    /**
+     * Returns whether the only new error of a source is {@link Node.Killed}. A future can catch
+     * that and run its handlers, which a killed process would not.
+     */
+    private static boolean addsOnlyAKill(FailureLog.Entry entry, List<FailureLog.Entry> before) {
+        long earlier =
+                before.stream()
+                        .filter(old -> old.source().equals(entry.source()))
+                        .mapToLong(FailureLog.Entry::count)
+                        .sum();
+        return entry.count() == earlier + 1
+                && entry.lastError().startsWith(Node.Killed.class.getName());
     }
 
     /** Starts the stores, causes the run's trouble, and checks that the cluster recovers. */
