@@ -166,7 +166,8 @@ class InstallGuideTest {
             assertEquals("", system.run("rpm --verify --nodeps --noconfig pd-toolkit"));
             Packages.assertArchivesAreMapped(system.run(Packages.mainClassSources("/usr/bin")));
             String start =
-                    "for n in 1 2 3; do systemctl start pd-node@pd$n; done; pdctl wait ready --members 3";
+                    "for n in 1 2 3; do systemctl start pd-node@pd$n; done;"
+                            + " pdctl wait ready --members 3";
             system.run("cp /usr/share/pd-toolkit/examples/pd[123].toml /etc/pd-node; " + start);
             String id = "pdctl member --jq .header.cluster_id";
             String cluster = system.run(id);

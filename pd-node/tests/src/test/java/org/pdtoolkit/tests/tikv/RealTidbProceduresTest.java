@@ -113,7 +113,8 @@ class RealTidbProceduresTest {
         tidb = startTidb("tidb");
         tidb.awaitReady();
         tidb.sql(
-                "set global tidb_enable_auto_analyze = off; replace into mysql.tidb values ('tikv_gc_run_interval', '1m0s', '')");
+                "set global tidb_enable_auto_analyze = off;"
+                        + " replace into mysql.tidb values ('tikv_gc_run_interval', '1m0s', '')");
         bank = own(new SqlBank(tidb));
         check("bootstrap");
     }
@@ -172,7 +173,8 @@ class RealTidbProceduresTest {
     /** The held files make the load take as long as that of millions of regions. */
     private void restartAllWhileClientsStart() throws IOException {
         tidb.sql(
-                "create table test.wide (id int primary key); split table test.wide between (0) and (1000000) regions "
+                "create table test.wide (id int primary key);"
+                        + " split table test.wide between (0) and (1000000) regions "
                         + REGIONS);
         String many = "region --jq '.count > " + REGIONS + "'";
         Await.until("the splits", () -> pdctl(many).equals("true"));
