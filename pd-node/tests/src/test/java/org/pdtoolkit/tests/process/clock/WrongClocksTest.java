@@ -20,6 +20,7 @@ import org.pdtoolkit.tests.process.HostFaultWeaver;
 import org.pdtoolkit.tests.process.HostFaults;
 import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.support.Await;
 
 /** Repeatedly kills the leader while the members' wall clocks jump by up to an hour. */
 class WrongClocksTest {
@@ -68,13 +69,13 @@ class WrongClocksTest {
                                     transfers,
                                     COUNT_MAX,
                                     true,
-                                    killed -> setClocks(cluster)));
+                                    killed -> setClocks(cluster, killed)));
             System.out.println(result.json());
             assertEquals(List.of(), result.violations());
             assertEquals(List.of(), result.writesLost());
             assertTrue(
-                    cluster.nodes().stream().anyMatch(node -> node.output().contains("clock")),
-                    "no member detected a clock jump");
+                    hasLogged(cluster, "wall clock is behind"),
+                    "no new leader noticed that its clock is behind the timestamps");
         }
     }
 
@@ -83,20 +84,37 @@ class WrongClocksTest {
     }
 
     /**
-     * Gives each member a random clock offset: zero, small, or up to an hour in either direction.
+     * Sets all clocks back by an hour before the first kill, and gives them random offsets before
+     * the others. Random offsets alone may miss every leader, because the test does not choose who
+     * is elected.
      */
-    private void setClocks(LocalCluster cluster) {
+    private void setClocks(LocalCluster cluster, int killed) {
         for (NodeProcess node : cluster.nodes()) {
-            long most = random.nextInt(3) == 0 ? OFF_MILLIS_MAX : 5_000;
-            long off = random.nextInt(4) == 0 ? 0 : random.nextLong(-most, most);
-            Path fresh = directory.resolve("fresh");
-            try {
-                Files.writeString(fresh, Long.toString(off));
-                // Replace the file atomically, because the member polls it.
-                Files.move(fresh, controlFile(node.name()), StandardCopyOption.ATOMIC_MOVE);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            setOffset(node, killed == 0 ? -OFF_MILLIS_MAX : randomOffset());
         }
+        if (killed == 0) {
+            Await.until("the leader to notice the jump", () -> hasLogged(cluster, "wall clock"));
+        }
+    }
+
+    /** Returns zero, a few seconds, or up to an hour, in either direction. */
+    private long randomOffset() {
+        long most = random.nextInt(3) == 0 ? OFF_MILLIS_MAX : 5_000;
+        return random.nextInt(4) == 0 ? 0 : random.nextLong(-most, most);
+    }
+
+    private void setOffset(NodeProcess node, long millis) {
+        Path fresh = directory.resolve("fresh");
+        try {
+            Files.writeString(fresh, Long.toString(millis));
+            // Replace the file atomically, because the member polls it.
+            Files.move(fresh, controlFile(node.name()), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean hasLogged(LocalCluster cluster, String text) {
+        return cluster.nodes().stream().anyMatch(node -> node.output().contains(text));
     }
 }
