@@ -230,8 +230,7 @@ public final class SteadyBench {
         for (NodeProcess node : cluster.nodes()) {
             node.stop();
             node.start();
-            awaitRegions(cluster.clientUrl(node.name()));
-            pdctl("wait ready --members " + cluster.nodes().size());
+            pdctl("wait ready --caught-up --wait 15m --members " + cluster.nodes().size());
         }
     }
 
