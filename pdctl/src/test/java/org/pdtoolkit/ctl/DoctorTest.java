@@ -313,6 +313,18 @@ class DoctorTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0, ok", "1000, ok", "1001, failed", "1.7E19, failed"})
+    void theHighestCachedIdSparesTheScansForIds(String highest, String status) {
+        metrics("pd_region_cache_highest_id " + highest + "\n");
+        responses.put("regions/version?limit=64", "500 'not needed'");
+        responses.put("regions/confver?limit=64", "500 'not needed'");
+
+        Cli cli = doctor("-o", "tsv");
+
+        assertTrue(cli.out().contains("\nids\t" + status + "\t"), cli.out());
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "/metrics, metrics",
         "/health?serializable=true, alarms",

@@ -178,6 +178,12 @@ final class ClusterWiring implements Wiring {
                         "Regions in this member's memory.",
                         () -> cluster.regions().size())
                 .gauge(
+                        "pd_region_cache_highest_id",
+                        "Highest ID of a region or peer that this member has cached.",
+                        () ->
+                                Double.parseDouble(
+                                        Long.toUnsignedString(cluster.regions().highestId())))
+                .gauge(
                         "pd_region_cache_capacity",
                         "Estimated number of regions that this member's heap holds.",
                         () -> RegionHeap.capacity(Runtime.getRuntime().maxMemory()))

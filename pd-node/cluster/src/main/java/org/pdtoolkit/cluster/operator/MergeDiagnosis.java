@@ -24,7 +24,7 @@ final class MergeDiagnosis {
 
     static List<Finding> of(Scheduling state, Region region) {
         List<Finding> found = new ArrayList<>();
-        if (!MergeEligibility.isEmpty(region) || !state.cluster().regions().reported(region)) {
+        if (!region.isEmpty() || !state.cluster().regions().reported(region)) {
             return found;
         }
         RepairDiagnosis settings = new RepairDiagnosis(state);

@@ -175,7 +175,7 @@ final class MergeChecker {
             if (reason != null) {
                 return reason;
             }
-            if (!MergeEligibility.isEmpty(region) && StoreFilter.lowSpace(cluster, store)) {
+            if (!region.isEmpty() && StoreFilter.lowSpace(cluster, store)) {
                 return Reason.STORE_LOW_SPACE;
             }
         }

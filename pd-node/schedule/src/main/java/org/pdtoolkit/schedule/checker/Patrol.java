@@ -49,8 +49,8 @@ public final class Patrol {
     private static final int QUEUED_A_TICK = 128;
     private static final int PENDING_A_TICK = 128;
 
-    /** The ranking reads regions in pages of this size, and at most {@link #BATCH_MAX} a tick. */
-    private static final int RANKING_PAGE = 256;
+    /** The scan and the ranking read regions in pages of this size, which fit the CPU's cache. */
+    private static final int PAGE = 256;
 
     /** How long a store stays reserved for repairs beyond the next tick, which may be late. */
     private static final long RESERVED_MILLIS = 1_000;
@@ -177,10 +177,10 @@ public final class Patrol {
             criticalOnly = !queue.throttled();
             queue.wakeAll();
         }
-        for (int left = BATCH_MAX; ranking && left > 0; left -= RANKING_PAGE) {
-            List<Region> regions = cluster.regions().page(ranked, RANKING_PAGE);
-            ranking = regions.size() == RANKING_PAGE;
-            ranked = ranking ? regions.get(RANKING_PAGE - 1) : null;
+        for (int left = BATCH_MAX; ranking && left > 0; left -= PAGE) {
+            List<Region> regions = cluster.regions().page(ranked, PAGE);
+            ranking = regions.size() == PAGE;
+            ranked = ranking ? regions.get(PAGE - 1) : null;
             criticalOnly &= ranking;
             regions.forEach(this::queueIfNeeded);
             if (ranking && enough.getAsBoolean()) {
@@ -300,29 +300,37 @@ public final class Patrol {
      */
     private int scan(DiagnosisListener trail, int fitsUntil, BooleanSupplier enough) {
         int looked = 0;
-        List<Region> regions = cluster.regions().page(reached, batch);
-        for (Region region : regions) {
-            int fits = check.fitCount();
-            if (fits - fitsUntil >= 0) {
-                return looked;
+        for (int left = batch; left > 0; left -= PAGE) {
+            int wanted = Math.min(left, PAGE);
+            List<Region> regions = cluster.regions().page(reached, wanted);
+            for (Region region : regions) {
+                int fits = check.fitCount();
+                if (fits - fitsUntil >= 0) {
+                    return looked;
+                }
+                // Advance the scan position before the check, so that the next tick continues
+                // after this region even if the check throws.
+                reached = region;
+                looked += !queue.parked(region.id()) && checkOutOfTurn(region, trail) ? 1 : 0;
+                // Call {@code enough} only after a region was matched against its placement rules.
+                // A cache hit is cheaper than the call itself.
+                if (check.fitCount() != fits && enough.getAsBoolean()) {
+                    return looked;
+                }
             }
-            // Advance the scan position before the check, so that the next tick continues after
-            // this region even if the check throws.
-            reached = region;
-            looked += !queue.parked(region.id()) && checkOutOfTurn(region, trail) ? 1 : 0;
-            // Call {@code enough} only after a region was matched against its placement rules. A
-            // cache hit is cheaper than the call itself.
-            if (check.fitCount() != fits && enough.getAsBoolean()) {
-                return looked;
+            if (regions.size() < wanted) {
+                endRound();
+                break;
             }
-        }
-        if (regions.size() < batch) {
-            reached = null;
-            batch = batch(cluster.regions().size());
-            lastRoundMillis = cluster.now() - roundStartedAt;
-            roundStartedAt = cluster.now();
         }
         return looked;
+    }
+
+    private void endRound() {
+        reached = null;
+        batch = batch(cluster.regions().size());
+        lastRoundMillis = cluster.now() - roundStartedAt;
+        roundStartedAt = cluster.now();
     }
 
     /** Checks the region, and returns whether it got an operator. */

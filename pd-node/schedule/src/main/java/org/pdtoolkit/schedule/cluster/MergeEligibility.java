@@ -21,11 +21,6 @@ public final class MergeEligibility {
 
     private MergeEligibility() {}
 
-    /** Returns whether the region holds no data. PD rounds such a region's size up to 1 MiB. */
-    public static boolean isEmpty(Region region) {
-        return region.sizeMib() <= 1;
-    }
-
     /**
      * Returns whether the regions may be merged. Returns false if {@link #adjoin} fails, if a label
      * denies merging, or if they belong to different tables and {@code enable-cross-table-merge} is

@@ -33,8 +33,6 @@ import org.pdtoolkit.schedule.store.Store;
  * thread-safe.
  */
 public final class RegionStateCounts {
-    private static final long EMPTY_MIB = 1;
-
     /** The key in {@link Counts#isolation} for regions that have two peers in the same location. */
     public static final String NOT_ISOLATED = "none";
 
@@ -112,6 +110,9 @@ public final class RegionStateCounts {
     private void findAbsent(RegionIndex index) {
         if (wantedEverywhere >= 0 && index.withFewerPeers(wantedEverywhere) == 0) {
             absent.add(Condition.MISS_PEER);
+        }
+        if (index.empty() == 0) {
+            absent.add(Condition.EMPTY_REGION);
         }
         if (index.withDownPeers() == 0) {
             absent.add(Condition.DOWN_PEER);
@@ -226,7 +227,7 @@ public final class RegionStateCounts {
             case PENDING_PEER -> !region.pendingPeers().isEmpty();
             case OFFLINE_PEER -> !removing.isEmpty() && region.hasPeerOn(removing);
             case LEARNER_PEER -> hasLearner(region);
-            case EMPTY_REGION -> mib <= EMPTY_MIB;
+            case EMPTY_REGION -> region.isEmpty();
             case OVERSIZED_REGION -> mib >= sizes.maxMib() || keys >= sizes.maxKeys();
             case UNDERSIZED_REGION ->
                     mib <= settings.count(Setting.MAX_MERGE_REGION_SIZE)

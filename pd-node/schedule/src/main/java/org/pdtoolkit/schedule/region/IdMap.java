@@ -3,7 +3,6 @@ package org.pdtoolkit.schedule.region;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * A map from id to region, implemented as a hash array mapped trie with six bits per level.
@@ -233,23 +232,8 @@ public final class IdMap {
         }
     }
 
-    /** Visits all regions, in an order that depends only on their ids. */
-    void each(Consumer<Region> action) {
-        each(root, action);
-    }
-
-    private static void each(Node node, Consumer<Region> action) {
-        for (Object slot : node.slots) {
-            if (slot instanceof Node child) {
-                each(child, action);
-            } else {
-                action.accept((Region) slot);
-            }
-        }
-    }
-
     /**
-     * Returns the next page of regions in the order of {@link #each}.
+     * Returns the next page of regions, in an order that depends only on their ids.
      *
      * @param after the last region of the previous page, which may have been removed since; null
      *     for the first page

@@ -189,6 +189,11 @@ public final class Region extends FlowFields {
         return new PeerList(peers);
     }
 
+    /** Reads both ends of this object and of its peers, for {@link Prefetch}. */
+    long touchPeers() {
+        return id + (peers.length == 0 ? 0 : peers[peers.length - 1]);
+    }
+
     /** Returns whether the regions have equal peers in the same order. */
     public boolean samePeers(Region other) {
         return Arrays.equals(peers, other.peers);
@@ -293,6 +298,11 @@ public final class Region extends FlowFields {
         if (reportedIn == JUST_NOW) {
             reportedIn = leadership;
         }
+    }
+
+    /** Returns whether the region holds no data. PD rounds such a region's size up to 1 MiB. */
+    public boolean isEmpty() {
+        return sizeMib() <= 1;
     }
 
     public boolean contains(Bytes key) {

@@ -29,6 +29,7 @@ public final class RegionIndex extends Regions {
     private final Map<Long, StoreRegions> byStore = new HashMap<>();
     private long sizeMib;
     private int reported;
+    private int empty;
     private int withDownPeers;
     private int withPendingPeers;
 
@@ -50,17 +51,19 @@ public final class RegionIndex extends Regions {
 
     /** Returns an index without stores on the trees of a snapshot. It must not be changed. */
     static RegionIndex readOnly(Regions snapshot) {
-        RegionIndex index = withSettingsOf(snapshot);
+        RegionIndex index = continuing(snapshot);
         index.byId = snapshot.byId;
         index.byStart = snapshot.byStart;
         index.joints = snapshot.joints;
         return index;
     }
 
-    private static RegionIndex withSettingsOf(Regions other) {
+    /** Returns an empty index with all state of another that does not follow from its regions. */
+    private static RegionIndex continuing(Regions other) {
         RegionIndex index = new RegionIndex();
         index.leadership = other.leadership;
         index.bucketsEnabled = other.bucketsEnabled;
+        index.highestId = other.highestId;
         return index;
     }
 
@@ -68,10 +71,10 @@ public final class RegionIndex extends Regions {
      * Builds an index bottom-up.
      *
      * @param sorted regions in key order that do not overlap and have distinct ids
-     * @param replaced the index whose leadership and settings the new one takes over
+     * @param replaced the index that the new one continues
      */
     static RegionIndex of(Region[] sorted, Regions replaced, Parallel parallel) {
-        RegionIndex index = withSettingsOf(replaced);
+        RegionIndex index = continuing(replaced);
         RegionStart[] places = index.buildKeyTree(sorted);
         List<Runnable> tasks = new ArrayList<>();
         tasks.add(() -> index.byId = IdMap.of(sorted));
@@ -103,6 +106,7 @@ public final class RegionIndex extends Regions {
             places[i] = new RegionStart(region.startKey(), region.id());
             tree.append(places[i]);
             count(region, 1);
+            raiseHighestId(region);
         }
         byStart = tree.build();
         return places;
@@ -377,6 +381,7 @@ public final class RegionIndex extends Regions {
 
     private void enterStores(Region region, RegionStart place) {
         count(region, 1);
+        raiseHighestId(region);
         for (int peer = 0; peer < region.peerCount(); peer++) {
             byStore.computeIfAbsent(region.storeId(peer), id -> new StoreRegions(this))
                     .add(place, region, peer);
@@ -402,9 +407,26 @@ public final class RegionIndex extends Regions {
     private void count(Region region, int sign) {
         sizeMib += sign * region.sizeMib();
         reported += reported(region) ? sign : 0;
+        empty += region.isEmpty() ? sign : 0;
         withDownPeers += region.downPeers().isEmpty() ? 0 : sign;
         withPendingPeers += region.pendingPeers().isEmpty() ? 0 : sign;
         byPeerCount[Math.min(region.peerCount(), byPeerCount.length - 1)] += sign;
+    }
+
+    private void raiseHighestId(Region region) {
+        raiseHighestId(region.id());
+        for (int peer = 0; peer < region.peerCount(); peer++) {
+            raiseHighestId(region.peerId(peer));
+        }
+    }
+
+    private void raiseHighestId(long id) {
+        highestId = Long.compareUnsigned(id, highestId) > 0 ? id : highestId;
+    }
+
+    /** Returns the number of regions that are {@linkplain Region#isEmpty empty}. */
+    public int empty() {
+        return empty;
     }
 
     /** Returns the number of regions with a down peer. */
@@ -447,7 +469,9 @@ public final class RegionIndex extends Regions {
      * @param after the last region of the previous page; null for the first page
      */
     public List<Region> page(Region after, int limit) {
-        return byId.page(after, limit);
+        List<Region> page = byId.page(after, limit);
+        Prefetch.peersAndKeys(page);
+        return page;
     }
 
     /** Returns the total approximate size of all regions, counting each region once. */
@@ -492,6 +516,7 @@ public final class RegionIndex extends Regions {
         Regions snapshot = new Regions(byId.copy(), byStart.copy(), leadership);
         snapshot.bucketsEnabled = bucketsEnabled;
         snapshot.joints = joints;
+        snapshot.highestId = highestId;
         return snapshot;
     }
 }

@@ -65,6 +65,9 @@ public interface RegionReader {
 
     int size();
 
+    /** Returns the highest unsigned id of any region or peer that has been cached, or 0. */
+    long highestId();
+
     /** Visits all regions, in an order that depends only on their ids. */
     void each(Consumer<Region> action);
 

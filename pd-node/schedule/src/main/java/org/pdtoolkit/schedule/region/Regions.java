@@ -26,6 +26,9 @@ class Regions implements RegionReader {
     /** The number of regions that start where the previous one ends. */
     int joints;
 
+    /** See {@link #highestId()}. */
+    long highestId;
+
     Regions() {
         this(new IdMap(), new KeyTree(), 1);
     }
@@ -177,7 +180,17 @@ class Regions implements RegionReader {
     }
 
     @Override
+    public long highestId() {
+        return highestId;
+    }
+
+    @Override
     public void each(Consumer<Region> action) {
-        byId.each(action);
+        for (List<Region> page = byId.page(null, LOOKUP_BATCH);
+                !page.isEmpty();
+                page = byId.page(page.get(page.size() - 1), LOOKUP_BATCH)) {
+            Prefetch.peers(page);
+            page.forEach(action);
+        }
     }
 }

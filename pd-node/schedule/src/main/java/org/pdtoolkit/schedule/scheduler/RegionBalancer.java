@@ -31,8 +31,6 @@ import org.pdtoolkit.schedule.store.StoreLimits;
  * matches its region weight.
  */
 final class RegionBalancer {
-    private static final long EMPTY_MIB = 1;
-
     private final Cluster cluster;
     private final OperatorController operators;
     private final String name;
@@ -185,9 +183,7 @@ final class RegionBalancer {
         }
 
         private Reason worthMoving(Region region) {
-            return region.sizeMib() <= EMPTY_MIB && !scope.movesEmptyRegions()
-                    ? Reason.REGION_EMPTY
-                    : null;
+            return region.isEmpty() && !scope.movesEmptyRegions() ? Reason.REGION_EMPTY : null;
         }
 
         /** Checks that the leader's store can send the snapshot for the new peer. */

@@ -169,6 +169,7 @@ class BulkLoadTest {
         List<String> lines = new ArrayList<>();
         lines.add(index.sizeMib() + " " + index.reported() + index.storeIds().sorted().toList());
         lines.add(index.withPendingPeers() + " " + index.withFewerPeers(3));
+        lines.add(index.empty() + " " + index.snapshot().highestId());
         for (long id = 1; id <= STORES; id++) {
             StoreRegions store = index.onStore(id);
             lines.add(

@@ -112,6 +112,7 @@ class RegionIndexPropertyTest {
         assertEquals(
                 all.stream().filter(r -> !r.pendingPeers().isEmpty()).count(),
                 index.withPendingPeers());
+        assertEquals(all.stream().filter(r -> r.sizeMib() <= 1).count(), index.empty());
         assertEquals(0, index.withFewerPeers(3));
         assertEquals(all.size(), index.withFewerPeers(4));
     }

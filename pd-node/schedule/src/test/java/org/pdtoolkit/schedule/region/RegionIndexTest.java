@@ -47,6 +47,17 @@ class RegionIndexTest {
     }
 
     @Test
+    void theHighestIdOfARegionOrPeerOutlastsItsRegion() {
+        index.put(region(7, "", "m", 1, 1));
+        index.put(region(2, "m", "t", 1, 1));
+        index.remove(7);
+        assertEquals(70, index.snapshot().highestId());
+
+        index.put(region(2, "m", "t", 1, 2).toBuilder().peers(List.of(Peer.voter(-2, 1))).build());
+        assertEquals(-2, index.snapshot().highestId());
+    }
+
+    @Test
     void aNewLeadershipStartsWithNoReportedRegions() {
         Region first = region(1, "", "m", 1, 1).toBuilder().reported(true).build();
         Region second = region(2, "m", "", 1, 1).toBuilder().reported(true).build();

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.doctor;
 
 import static org.pdtoolkit.ctl.client.PdClient.API;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -227,7 +228,7 @@ final class RegionChecks {
         }
     }
 
-    /** Compares the id allocator with the stores, and with the regions that changed most often. */
+    /** Compares the id allocator with the ids of the stores, regions and peers. */
     private void ids() {
         MemberStates.Member leader =
                 cluster.leader().filter(cluster.metrics()::containsKey).orElse(null);
@@ -239,13 +240,7 @@ final class RegionChecks {
             return;
         }
         List<Long> used = new ArrayList<>(stores.states().keySet());
-        for (String path : List.of("regions/version?limit=64", "regions/confver?limit=64")) {
-            String body = cluster.client().get("get the newest regions", API + path).body();
-            for (Region region : RegionScan.list(body)) {
-                used.add(region.id());
-                region.peers().forEach(peer -> used.add(peer.id()));
-            }
-        }
+        used.addAll(highRegionIds(cluster.metrics().get(leader)));
         String highest = Long.toUnsignedString(used.stream().max(Long::compareUnsigned).orElse(0L));
         double reserved = reservedIds(leader);
         if (reserved < Double.parseDouble(highest)) {
@@ -275,6 +270,26 @@ final class RegionChecks {
         } else {
             report.ok(IDS, "new ids are above those of the stores and the newest regions");
         }
+    }
+
+    /**
+     * Returns the highest id of a region or peer. Where the leader does not report that, returns
+     * the ids of the regions that changed most often, which costs two scans.
+     */
+    private List<Long> highRegionIds(Metrics leader) {
+        double highest = leader.sum("pd_region_cache_highest_id", "");
+        if (highest >= 0) {
+            return List.of(new BigDecimal(highest).longValue());
+        }
+        List<Long> ids = new ArrayList<>();
+        for (String path : List.of("regions/version?limit=64", "regions/confver?limit=64")) {
+            String body = cluster.client().get("get the newest regions", API + path).body();
+            for (Region region : RegionScan.list(body)) {
+                ids.add(region.id());
+                region.peers().forEach(peer -> ids.add(peer.id()));
+            }
+        }
+        return ids;
     }
 
     private double reservedIds(MemberStates.Member leader) {
