@@ -82,10 +82,10 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
         return this;
     }
 
-    int cachedRegions() {
+    int regionsRead() {
         for (Wiring part : all) {
             if (part instanceof ClusterWiring cluster) {
-                return cluster.scheduling().regions().size();
+                return cluster.regionsRead();
             }
         }
         return 0;

@@ -250,8 +250,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
         Consensus group = runtime.consensus();
         return switch (group.memberState()) {
             case STARTING, SERVING -> role(group);
-            case LOADING ->
-                    role(group) + "; loading regions: " + wiring.cachedRegions() + " so far";
+            case LOADING -> role(group) + "; loading regions: " + wiring.regionsRead() + " so far";
             case CATCHING_UP -> role(group) + "; catching up";
             case HANDING_OVER -> "handing over the leadership";
             case DAMAGED -> "left the cluster: " + group.storageDamage().orElseThrow();

@@ -32,10 +32,20 @@ public final class HeldRegions implements AutoCloseable {
 
     /** Holds the region files in the data directories of stopped members. */
     public HeldRegions(List<Path> directories) throws IOException {
+        this(directories.stream().flatMap(data -> awaitFiles(data).stream()));
+    }
+
+    private HeldRegions(Stream<String> files) throws IOException {
+        List<String> names = files.toList();
         List<String> command = new ArrayList<>(List.of("python3", "-c", SCRIPT));
-        directories.forEach(data -> command.addAll(awaitFiles(data)));
+        command.addAll(names);
         holder = start(command);
-        assertEquals('\n', holder.getInputStream().read(), "cannot lease files in " + directories);
+        assertEquals('\n', holder.getInputStream().read(), "cannot lease " + names);
+    }
+
+    /** Holds only the oldest region file of a stopped member, which a load reads last. */
+    public static HeldRegions oldest(Path data) throws IOException {
+        return new HeldRegions(awaitFiles(data).stream().sorted().limit(1));
     }
 
     private static Process start(List<String> command) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.NotifyListener;
+import org.pdtoolkit.tests.bench.RegionLoader;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
@@ -103,6 +104,29 @@ class SystemdTest {
             systemd.await("READY=1");
             systemd.await("STATUS=waiting for a leader: 1 of 3 members are connected");
             assertEquals(0, node.stop());
+        }
+    }
+
+    @Test
+    void theStatusShowsTheProgressOfALoad() throws Exception {
+        int port = Ports.free(2);
+        try (NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1));
+                PdEndpoints pd = new PdEndpoints(List.of("http://127.0.0.1:" + port))) {
+            node.start();
+            // Enough regions for two files.
+            RegionLoader.fill(pd.channel(pd.awaitServingLeader()), 100_000);
+            assertEquals(0, node.stop());
+            systemd.clear();
+
+            HeldRegions held = HeldRegions.oldest(directory.resolve("data"));
+            try (held) {
+                node.start();
+
+                Await.value(
+                        "a status that counts the newer file's regions",
+                        () -> systemd.received().toString(),
+                        lines -> lines.matches(".*loading regions: [1-9].*"));
+            }
         }
     }
 
