@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.command.CommandTree;
 import org.pdtoolkit.ctl.command.HelpPage;
@@ -19,12 +20,18 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Generates {@code pdctl.1} and one man page per top-level command from the command tree. The
- * remaining prose comes from the resource {@code man/pdctl.text}.
+ * Generates {@code pdctl.1} and one man page per top-level command for the cluster from the command
+ * tree. The remaining prose comes from the resource {@code man/pdctl.text}.
  */
 public final class ManPages {
     private static final String DESCRIPTION = "@description";
     private static final String REST = "@rest";
+
+    /** The short commands about pdctl itself, which {@code pdctl.1} describes. */
+    private static final Set<String> BUILT_IN =
+            Set.of(
+                    "completion connect exit help output schema source timing version watch"
+                            .split(" "));
 
     private final StringBuilder text = new StringBuilder();
 
@@ -42,10 +49,16 @@ public final class ManPages {
         CommandSpec root = CommandTree.all();
         Map<String, String> pages = new TreeMap<>();
         pages.put("pdctl.1", new ManPages().overview(root));
-        for (CommandSpec noun : HelpPage.children(root)) {
+        for (CommandSpec noun : nouns(root, false)) {
             pages.put("pdctl-" + noun.name() + ".1", new ManPages().noun(noun));
         }
         return pages;
+    }
+
+    private static List<CommandSpec> nouns(CommandSpec root, boolean builtIn) {
+        return HelpPage.children(root).stream()
+                .filter(noun -> BUILT_IN.contains(noun.name()) == builtIn)
+                .toList();
     }
 
     private String overview(CommandSpec root) throws IOException {
@@ -59,9 +72,14 @@ public final class ManPages {
         line("[" + escaped("FLAG") + "...] [" + bold("-f") + " FILE]");
         prose(parts.get(DESCRIPTION));
         section("COMMANDS");
-        for (CommandSpec noun : HelpPage.children(root)) {
+        for (CommandSpec noun : nouns(root, false)) {
             item(bold(noun.name()) + " (" + escaped("pdctl-" + noun.name()) + "(1))");
             line(escaped(noun.usageMessage().description()[0]));
+        }
+        section("BUILT-IN COMMANDS");
+        for (CommandSpec noun : nouns(root, true)) {
+            describe(noun, HelpPage::synopsis);
+            examples(noun);
         }
         section("GLOBAL FLAGS");
         options(HelpPage.globalFlags(root));
@@ -83,7 +101,7 @@ public final class ManPages {
         section("SYNOPSIS");
         synopses(noun);
         section("DESCRIPTION");
-        describe(noun);
+        describe(noun, command -> "pdctl " + HelpPage.path(command));
         if (noun.name().equals("doctor")) {
             checks();
         }
@@ -124,8 +142,8 @@ public final class ManPages {
         }
     }
 
-    private void describe(CommandSpec spec) {
-        line(".SS " + escaped("pdctl " + HelpPage.path(spec)));
+    private void describe(CommandSpec spec, Function<CommandSpec, String> heading) {
+        line(".SS " + escaped(heading.apply(spec)));
         for (String paragraph : spec.usageMessage().description()) {
             line(".PP");
             line(escaped(paragraph));
@@ -136,7 +154,7 @@ public final class ManPages {
         }
         options(HelpPage.ownFlags(spec));
         for (CommandSpec child : HelpPage.children(spec)) {
-            describe(child);
+            describe(child, heading);
         }
     }
 
