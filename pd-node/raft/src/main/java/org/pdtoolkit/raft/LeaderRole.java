@@ -372,8 +372,7 @@ final class LeaderRole {
         if (!repeatProbe(message.from(), progress)) {
             progress.resumeAppends();
             // Send an append to a follower that is behind, in case earlier appends were lost. If
-            // the
-            // inflight window is full, an empty append is sent.
+            // the inflight window is full, an empty append is sent.
             if (progress.match() < raft.log().lastIndex()
                     || progress.state() == ProgressState.PROBE) {
                 sendAppend(message.from(), progress, true);

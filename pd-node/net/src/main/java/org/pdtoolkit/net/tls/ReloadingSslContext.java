@@ -217,10 +217,10 @@ final class ReloadingSslContext {
 
     /** Parses the files, and throws if they are worse than the working ones in use. */
     private TlsMaterial accept(List<byte[]> contents) {
-        if (material.isOf(contents)) {
+        TlsMaterial next = parse(contents);
+        if (next.equals(material)) {
             return material;
         }
-        TlsMaterial next = new TlsMaterial(sources, contents);
         Instant now = Instant.now();
         List<String> problems =
                 expectations.stream()
