@@ -40,8 +40,8 @@ enum PlantedBug {
             "never converges",
             patch(
                     "scheduler/BalanceScorer.java",
-                    "-weightedInfluence(store.id()) - tolerated",
-                    "weightedInfluence(store.id()) + 3 * tolerated")),
+                    "-weightedInfluence(one.id()) - tolerated",
+                    "weightedInfluence(one.id()) + 3 * tolerated")),
     BUCKETS_STAY_EMPTY(
             "never converges",
             patch("store/StoreLimits.java", ".has(cost, now.getAsLong())", ".has(1_000_000, 0)")),

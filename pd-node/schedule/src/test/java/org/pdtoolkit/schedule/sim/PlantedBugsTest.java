@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.sim;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,6 +30,13 @@ class PlantedBugsTest {
     @Test
     void aCommandToAnUnfitStoreIsFound() {
         finds(PlantedBug.TARGETS_ARE_CHECKED_ONCE);
+    }
+
+    /** Fails in CI when a change to production code outdates a patch. */
+    @ParameterizedTest
+    @EnumSource
+    void everyPatchCompiles(PlantedBug bug) {
+        assertDoesNotThrow(() -> new PatchedClasses("org.pdtoolkit.schedule.", bug.patches()));
     }
 
     @ParameterizedTest

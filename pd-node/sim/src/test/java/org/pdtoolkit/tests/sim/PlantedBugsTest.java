@@ -99,6 +99,10 @@ class PlantedBugsTest {
             assertDoesNotThrow(
                     () -> new PatchedClasses("org.pdtoolkit.", bug.patches()), bug.name());
         }
+        for (OperatorBug bug : OperatorBug.values()) {
+            assertDoesNotThrow(
+                    () -> new PatchedClasses("org.pdtoolkit.", bug.patches()), bug.name());
+        }
     }
 
     /**
