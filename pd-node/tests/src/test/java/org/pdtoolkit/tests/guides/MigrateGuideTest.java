@@ -181,7 +181,9 @@ class MigrateGuideTest {
                     "$ROOT/pdctl/src/test/testdata/releases/$VERSION.txt"
             """;
 
-    private String pdServer = pdServers().get(0);
+    /** Only one test moves each of {@link #pdServers}. The others need a release with keyspaces. */
+    private String pdServer = System.getenv().getOrDefault("PD_SERVER", pdServers().get(0));
+
     private GuideHost host;
 
     /** The files of the clients; empty for a plaintext cluster. */

@@ -1,6 +1,8 @@
 package org.pdtoolkit.tests.process;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.TestHttp;
+import org.pdtoolkit.units.PdRelease;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
@@ -25,7 +28,8 @@ import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /**
  * Moves a cluster that pd-node created to a real pd-server and back, and checks that both servers
- * understand the translated records. {@code PD_SERVER} and {@code ETCDUTL} name the programs.
+ * understand the translated records. {@code PD_SERVER} and {@code ETCDUTL} name the programs. The
+ * cluster uses only what that pd-server's release has.
  */
 @Tag("long")
 @Tag("real")
@@ -46,29 +50,31 @@ class PdServerSnapshotTest {
                     "v1/config/rules",
                     "v1/stores/limit",
                     "v1/scheduler-config/evict-leader-scheduler/list",
-                    MIDDLEWARE,
-                    "v2/maintenance");
+                    MIDDLEWARE);
 
     @TempDir Path directory;
     private final TestHttp http = TestHttp.plain();
     private String url;
+    private PdRelease release;
 
     @Test
     void settingsSchedulersAndTasksSurviveBothMoves() throws Exception {
         String pdServer = SnapshotTools.program("PD_SERVER");
         try (SnapshotTools tools = new SnapshotTools(directory)) {
             url = tools.clientUrl;
+            release = tools.releaseOf(pdServer);
             List<String> node = tools.pdCommand(NodeProcess.command(List.of()));
             tools.start(node, tools.newPath("data"));
             bootstrap();
             configure();
             Map<String, Object> expected = state();
 
-            tools.start(tools.pdCommand(List.of(pdServer)), tools.restoreForEtcd(save(tools)));
-            assertMoved(expected);
+            Path converted = tools.restoreForEtcd(save(tools), "--pd-version=" + release);
+            tools.start(tools.pdCommand(List.of(pdServer)), converted);
+            assertMoved(expected, true);
 
             tools.start(node, tools.restoreForNode(save(tools)));
-            assertMoved(expected);
+            assertMoved(expected, false);
         }
     }
 
@@ -105,42 +111,105 @@ class PdServerSnapshotTest {
         post("v1/config", "{\"leader-schedule-limit\":9,\"location-labels\":\"zone\"}");
         post("v1/config?ttlSecond=3000", "{\"schedule.merge-schedule-limit\":0}");
         post("v1/schedulers", "{\"name\":\"evict-leader-scheduler\",\"store_id\":1}");
+        post(MIDDLEWARE, "{\"enable-audit\":\"false\"}");
+        removeScheduler("balance-region");
+        if (!release.hasScheduler("evict-stopping-store")) {
+            removeScheduler("evict-stopping-store");
+        }
+        if (hasJobs()) {
+            addJobs();
+        }
+        if (hasMaintenanceTasks()) {
+            assertEquals(200, send("PUT", "v2/maintenance/tikv/7", "upgrade").statusCode());
+        }
+    }
+
+    private boolean hasJobs() {
+        return release.hasScheduler("balance-range");
+    }
+
+    private boolean hasMaintenanceTasks() {
+        return release.equals(PdRelease.MASTER);
+    }
+
+    private void removeScheduler(String type) {
+        assertEquals(200, send("DELETE", "v1/schedulers/" + type + "-scheduler", "").statusCode());
+    }
+
+    private void addJobs() {
         String job =
                 "{\"name\":\"balance-range-scheduler\",\"rule\":\"leader-scatter\","
                         + "\"engine\":\"tikv\","
                         + "\"alias\":\"%s\",\"start-key\":\"a\",\"end-key\":\"b\"}";
         post("v1/schedulers", job.formatted("first"));
         post("v1/schedulers", job.formatted("second"));
-        post(MIDDLEWARE, "{\"enable-audit\":\"false\"}");
-        assertEquals(200, send("PUT", "v2/maintenance/tikv/7", "upgrade").statusCode());
-        assertEquals(
-                200, send("DELETE", "v1/schedulers/balance-region-scheduler", "").statusCode());
     }
 
-    private void assertMoved(Map<String, Object> expected) {
+    private void assertMoved(Map<String, Object> expected, boolean onPdServer) {
         // pd-server starts its schedulers only once the stores have reported enough regions.
         Await.until(
                 "the schedulers",
-                () -> isOk(JOBS) && get("v1/schedulers").toString().contains("evict-slow-store"));
+                () -> isOk("v1/schedulers") && schedulers().equals(expected.get("schedulers")));
         // pd-node loads these settings every few seconds.
         Await.until(MIDDLEWARE, () -> get(MIDDLEWARE).equals(expected.get(MIDDLEWARE)));
         Map<String, Object> found = state();
-        expected.forEach((name, value) -> assertEquals(value, found.get(name), name));
+        assertAll(
+                expected.keySet().stream()
+                        .map(
+                                name ->
+                                        () ->
+                                                assertKept(
+                                                        name,
+                                                        expected.get(name),
+                                                        found.get(name),
+                                                        onPdServer)));
         String refusal = send("POST", "v1/config", LIMIT).body();
         assertTrue(refusal.contains("need to clean up TTL first"), refusal);
+    }
+
+    /** A release lacks the settings of later versions, and has some that were removed. */
+    private void assertKept(String name, Object expected, Object found, boolean onPdServer) {
+        if (onPdServer
+                && !release.equals(PdRelease.MASTER)
+                && name.startsWith("v1/config/")
+                && expected instanceof Map<?, ?> before
+                && found instanceof Map<?, ?> after) {
+            Map<?, ?> shared = new TreeMap<>(before);
+            shared.keySet().retainAll(after.keySet());
+            assertFalse(shared.isEmpty(), name);
+            shared.forEach((key, value) -> assertEquals(value, after.get(key), name + " " + key));
+        } else {
+            assertEquals(expected, found, name);
+        }
+    }
+
+    private List<?> schedulers() {
+        return ((List<?>) get("v1/schedulers")).stream().sorted().toList();
     }
 
     private Map<String, Object> state() {
         Map<String, Object> state = new TreeMap<>();
         COMPARED.forEach(path -> state.put(path, get(path)));
-        state.put("schedulers", ((List<?>) get("v1/schedulers")).stream().sorted().toList());
+        // A conversion drops the entry of a scheduler that the release lacks.
+        ((List<?>) ((Map<?, ?>) state.get("v1/config/schedule")).get("schedulers-v2"))
+                .removeIf(entry -> !release.hasScheduler((String) ((Map<?, ?>) entry).get("type")));
+        state.put("schedulers", schedulers());
+        if (hasJobs()) {
+            state.put("jobs", jobs());
+        }
+        if (hasMaintenanceTasks()) {
+            state.put("task", get("v2/maintenance"));
+        }
+        return state;
+    }
+
+    private List<?> jobs() {
         List<?> jobs = (List<?>) get(JOBS);
         assertEquals(2, jobs.size());
         // The status and times of a job change while it runs.
         jobs.forEach(
                 job -> ((Map<?, ?>) job).keySet().removeAll(List.of("status", "start", "finish")));
-        state.put("jobs", jobs);
-        return state;
+        return jobs;
     }
 
     private void awaitOk(String path) {

@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.units.PdRelease;
 import org.pdtoolkit.wire.etcdserverpb.SnapshotRequest;
 import org.pdtoolkit.wire.etcdserverpb.SnapshotResponse;
 
@@ -81,17 +82,19 @@ final class SnapshotTools implements AutoCloseable {
                 NodeProcess.command(List.of()), file, "--id-margin=0", "--timestamp-margin=0");
     }
 
+    /** Returns the release of a pd-server. */
+    PdRelease releaseOf(String pdServer) throws IOException, InterruptedException {
+        String first = run(List.of(pdServer, "--version")).lines().findFirst().orElseThrow();
+        return PdRelease.forMove(first.replace("Release Version:", "").strip()).orElseThrow();
+    }
+
     /** Converts a snapshot of pd-node, restores it with etcdutl, and returns the data directory. */
-    Path restoreForEtcd(Path file) throws IOException, InterruptedException {
+    Path restoreForEtcd(Path file, String... flags) throws IOException, InterruptedException {
         Path converted = newPath("converted.db");
-        run(
-                NodeProcess.command(
-                        List.of(
-                                "snapshot",
-                                "convert",
-                                file.toString(),
-                                "--to=etcd",
-                                "--output=" + converted)));
+        List<String> convert = new ArrayList<>(List.of("snapshot", "convert", file.toString()));
+        convert.addAll(List.of("--to=etcd", "--output=" + converted));
+        convert.addAll(List.of(flags));
+        run(NodeProcess.command(convert));
         // The status command also runs bbolt's own consistency check.
         run(List.of(program("ETCDUTL"), "snapshot", "status", converted.toString()));
         return restore(List.of(program("ETCDUTL")), converted);
@@ -109,12 +112,13 @@ final class SnapshotTools implements AutoCloseable {
         return data;
     }
 
-    private void run(List<String> command) throws IOException, InterruptedException {
+    private String run(List<String> command) throws IOException, InterruptedException {
         Path log = newPath("log");
         Process process = launch(command, log);
         try {
             assertTrue(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS), command + " timed out");
             assertEquals(0, process.exitValue(), Files.readString(log));
+            return Files.readString(log);
         } finally {
             process.destroyForcibly();
         }
