@@ -110,10 +110,19 @@ public final class ConfigCommand {
     }
 
     private static void showOne(Invocation call, String key) {
-        // A plain word is a mistyped section, unless pdctl knows such a setting.
-        boolean mayExist = key.matches(".*[-.].*") || Setting.named(key).isPresent();
-        Object all = mayExist ? Json.parse(call.client().call(request(call, "")).body()) : Map.of();
+        Object all =
+                isMistypedSection(key)
+                        ? Map.of()
+                        : Json.parse(call.client().call(request(call, "")).body());
         call.show(View.body(Json.pretty(setting(all, key))));
+    }
+
+    /** The server may have settings that pdctl does not know, and their names have hyphens. */
+    private static boolean isMistypedSection(String key) {
+        if (key.contains(".") || Setting.named(key).isPresent()) {
+            return false;
+        }
+        return !key.contains("-") || !ClosestMatch.to(key, show().children().keySet()).isEmpty();
     }
 
     /** Finds a setting by its path, or by the name that {@code config set} takes. */
