@@ -76,6 +76,7 @@ class MemberCallsTest {
 
     private final int base = Ports.free(14);
     private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
+    private final List<String> jvmFlags = new ArrayList<>();
     private String addressOfOddName;
     private TlsFiles files;
     private TestHttp http;
@@ -96,6 +97,7 @@ class MemberCallsTest {
         files = certificates.files(directory, true);
         http = TestHttp.tls(certificates.clientContext());
         moveOddName("127.0.0.1");
+        jvmFlags.add("-Djdk.net.hosts.file=" + directory.resolve("hosts"));
         pd = new PdEndpoints(List.of(url(0), url(1)), Optional.of(files));
     }
 
@@ -166,11 +168,7 @@ class MemberCallsTest {
         flags.addAll(tlsFlags());
         flags.addAll(Elections.SLOW);
         NodeProcess process =
-                new NodeProcess(
-                        name,
-                        flags,
-                        directory.resolve(name + ".log"),
-                        List.of("-Djdk.net.hosts.file=" + directory.resolve("hosts")));
+                new NodeProcess(name, flags, directory.resolve(name + ".log"), jvmFlags);
         nodes.put(node, process);
         process.start();
     }
@@ -414,6 +412,10 @@ class MemberCallsTest {
     @Test
     @Tag("long")
     void callsThatKeepFailingAreLoggedOnceAndShownByDoctor() throws Exception {
+        // A member caches an address for a second, and a connection made from the cache would stay.
+        Path security = directory.resolve("java.security");
+        Files.writeString(security, "networkaddress.cache.ttl=0\n");
+        jvmFlags.add("-Djava.security.properties=" + security);
         startCluster();
         transferTo(2);
         // The open peer connections stay, but the client port can no longer be found.
