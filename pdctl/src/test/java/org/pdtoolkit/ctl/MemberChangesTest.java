@@ -315,6 +315,28 @@ class MemberChangesTest {
         }
     }
 
+    /** In a new cluster, a member is listed by name before it has published its client URLs. */
+    @ParameterizedTest
+    @CsvSource({"wait ready --caught-up, 0", "log, 9", "log debug pd2, 4"})
+    void aMemberWithoutClientUrlsIsNoUsageError(String line, int exit) {
+        try (PdServer member = PdServer.start()) {
+            String urls = ",\"health\":true,\"client_urls\":[\"" + member.url() + "\"]}";
+            String first = "{\"name\":\"pd1\"" + urls;
+            String both = first + ",{\"name\":\"pd2\"" + urls;
+            String start = "{\"leader\":" + first + ",\"members\":[";
+            member.on("GET /pd/api/v1/members", 200, start + first + ",{\"name\":\"pd2\"}]}")
+                    .on("GET /pd/api/v1/members", 200, start + both + "]}")
+                    .on("GET /pd/api/v1/health", 200, "[" + both + "]")
+                    .on("GET /pd/api/v1/config", 200, "{\"log\":{\"level\":\"warn\"}}")
+                    .on("GET /pd/api/v2/ready", 200, "");
+
+            Cli cli = Cli.run(("-u " + member.url() + " " + line).split(" "));
+
+            assertEquals(exit, cli.exit(), cli.err());
+            assertTrue(cli.err().contains("pd2 has not published its client URLs"), cli.err());
+        }
+    }
+
     @Test
     void theLogLevelIsSetByMemberName() {
         cluster(pd, "vv");

@@ -4,6 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.Endpoint;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 
@@ -34,7 +37,25 @@ public record Members(String clusterId, List<Member> members, String leader, Str
             long leaderPriority,
             String version,
             String dcLocation,
-            String deployPath) {}
+            String deployPath) {
+
+        /**
+         * Returns the client URLs as endpoints.
+         *
+         * @throws CtlException with {@link ExitCode#CANNOT_CONNECT} if there are none, as in the
+         *     first moments of a new member
+         */
+        public List<Endpoint> endpoints() {
+            if (clientUrls.isEmpty()) {
+                throw new CtlException(
+                        ExitCode.CANNOT_CONNECT,
+                        (name.isEmpty() ? "member " + id : name)
+                                + " has not published its client URLs yet",
+                        "wait for its start with 'pdctl wait ready'");
+            }
+            return Endpoint.parseList(String.join(",", clientUrls));
+        }
+    }
 
     public Members {
         members = List.copyOf(members);

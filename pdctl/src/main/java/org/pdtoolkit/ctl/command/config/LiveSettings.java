@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -91,9 +90,9 @@ final class LiveSettings {
             if (member.name().equals(members.leader())
                     && !member.name().equals(Json.text(whole, "name"))
                     && ServerProgram.of(client) == ServerProgram.PD_SERVER) {
-                List<Endpoint> leader = Endpoint.parseList(String.join(",", member.clientUrls()));
                 try {
-                    PdClient direct = new PdClient(client.connection().withEndpoints(leader));
+                    PdClient direct =
+                            new PdClient(client.connection().withEndpoints(member.endpoints()));
                     return direct.json(GET, ApiCommands.CONFIG);
                 } catch (CtlException e) {
                     if (e.exit() != ExitCode.CANNOT_CONNECT) {

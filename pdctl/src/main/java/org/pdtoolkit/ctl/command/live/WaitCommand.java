@@ -9,7 +9,6 @@ import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
@@ -143,9 +142,8 @@ public final class WaitCommand {
 
     /** Calls the member's readiness probe, which makes a linearizable read on that member. */
     private static String whyBehind(PdClient client, Members.Member member) {
-        List<Endpoint> endpoints = Endpoint.parseList(String.join(",", member.clientUrls()));
         try {
-            new PdClient(client.connection().withEndpoints(endpoints))
+            new PdClient(client.connection().withEndpoints(member.endpoints()))
                     .getLocal("check " + member.name(), "/pd/api/v2/ready");
             return "";
         } catch (CtlException e) {

@@ -85,7 +85,7 @@ public final class LogCommand {
     private static List<Endpoint> resolve(Invocation call, String word) {
         if (word.matches("[^:/%]+")) {
             try {
-                return endpoints(LeaderTransfer.requireMember(call, word));
+                return LeaderTransfer.requireMember(call, word).endpoints();
             } catch (CtlException e) {
                 if (!word.contains(".") || e.exit() == ExitCode.INTERRUPTED) {
                     throw e;
@@ -93,10 +93,6 @@ public final class LogCommand {
             }
         }
         return Endpoint.parseList(word);
-    }
-
-    private static List<Endpoint> endpoints(Members.Member member) {
-        return Endpoint.parseList(String.join(",", member.clientUrls()));
     }
 
     /** Shows each member's level, which is null if the member does not respond. */
@@ -110,7 +106,7 @@ public final class LogCommand {
             }
             try {
                 String config =
-                        new PdClient(client.connection().withEndpoints(endpoints(member)))
+                        new PdClient(client.connection().withEndpoints(member.endpoints()))
                                 .getLocal(
                                         "get the log level of " + member.name(), ApiCommands.CONFIG)
                                 .body();

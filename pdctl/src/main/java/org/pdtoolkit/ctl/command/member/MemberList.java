@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.client.Cancellation;
-import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Members;
@@ -64,8 +63,7 @@ record MemberList(PdClient client, MemberView view) implements TableView {
     }
 
     private Object startTimestamp(Members.Member member) {
-        List<Endpoint> endpoints = Endpoint.parseList(String.join(",", member.clientUrls()));
-        PdClient direct = new PdClient(client.connection().withEndpoints(endpoints));
+        PdClient direct = new PdClient(client.connection().withEndpoints(member.endpoints()));
         return Json.field(
                 Json.parse(direct.getLocal("get the status", "/pd/api/v1/status").body()),
                 "start_timestamp");
