@@ -53,11 +53,12 @@ class ProgressSimulationTest {
         assertNull(ProgressSimulation.violation(seed));
     }
 
-    /** The slow store of this seed has a backlog of minutes when the limits' bound ends. */
-    @Test
+    /** The slow stores of these seeds have a backlog of minutes when the limits' bound ends. */
     @Tag("slow")
-    void theBoundIncludesTheBacklogOfASlowStore() {
-        assertNull(ProgressSimulation.violation(174, true));
+    @ParameterizedTest
+    @ValueSource(longs = {174, 11_788_728, 11_788_731})
+    void theBoundIncludesTheBacklogOfASlowStore(long seed) {
+        assertNull(ProgressSimulation.violation(seed, true));
     }
 
     @Test
