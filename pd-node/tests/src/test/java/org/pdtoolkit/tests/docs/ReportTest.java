@@ -55,6 +55,19 @@ class ReportTest {
         assertTrue(page.contains("| " + verdict + " |\n"), page);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1 2 900, 1 8 900", "1 8 900, 1 2 900", "1 2 900, 1 2 900"})
+    void aWideSpreadDoesNotPushTheVerdictOutOfItsColumn(String ours, String theirs) {
+        assertEquals(verdictPosition("1 2 3", "4 6 8"), verdictPosition(ours, theirs));
+    }
+
+    private static String verdictPosition(String ours, String theirs) {
+        Samples samples =
+                new Samples(Stream.concat(runs("ours", ours), runs("theirs", theirs)).toList());
+        Pattern verdict = Pattern.compile("<text (x='\\d+')[^>]*>(?:[\\d.]+× [bw]|level)");
+        return Documents.matches(verdict, new Report(samples).chart()).get(0);
+    }
+
     private static Stream<String> runs(String system, String values) {
         return Stream.of(values.split(" ")).map(value -> "failover\t" + system + "\t" + value);
     }

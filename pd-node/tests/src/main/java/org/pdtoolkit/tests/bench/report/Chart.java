@@ -9,14 +9,15 @@ import java.util.Locale;
  * pd-node is worse, as to the right. The image has its own background, for light and dark pages.
  */
 final class Chart {
-    private static final int WIDTH = 1000;
+    private static final int WIDTH = 1060;
     private static final int TOP = 78;
     private static final int ROW = 26;
-    private static final int CENTER = 760;
-    private static final int HALF = 215;
+    private static final int CENTER = 875;
+    private static final int HALF = 170;
     private static final double FACTOR_MAX = 30;
     private static final int OURS = 428;
     private static final int THEIRS = 510;
+    private static final int VERDICT = 526;
     private static final String BETTER = "#1f6fb2";
     private static final String WORSE = "#c8500a";
     private static final String FAINT = "#57606a";
@@ -81,6 +82,7 @@ final class Chart {
         text(16, baseline, "start", INK, row.measure().label());
         text(OURS, baseline, "end", INK, value(row.ours().median(), row));
         text(THEIRS, baseline, "end", INK, value(row.theirs().median(), row));
+        text(VERDICT, baseline, "start", colour, row.verdict());
         int end = x(row.advantage());
         add(
                 "<rect x='%d' y='%d' width='%d' height='14' fill='%s'%s/>",
@@ -93,22 +95,6 @@ final class Chart {
         int other = x(row.advantage(row.ours().max(), row.theirs().min()));
         if (one != other) {
             add("<path d='M%d %dH%d' stroke='%s'/>", one, top + 13, other, INK);
-        }
-        // The verdict is on the free side of the axis, beyond the line.
-        if (row.isWorse()) {
-            text(
-                    Math.max(CENTER, Math.max(one, other)) + 8,
-                    baseline,
-                    "start",
-                    colour,
-                    row.verdict());
-        } else {
-            text(
-                    Math.min(CENTER, Math.min(one, other)) - 8,
-                    baseline,
-                    "end",
-                    colour,
-                    row.verdict());
         }
     }
 
