@@ -96,7 +96,7 @@ public final class ConfigLoader {
         return new LoadResult.Exit(LoadResult.EXIT_OK, HelpText.version(announced), "");
     }
 
-    /** Returns the release of the toolkit, such as v0.9.0. */
+    /** Returns the release of the toolkit, such as v0.10.0. */
     public static String release() {
         return HelpText.release();
     }

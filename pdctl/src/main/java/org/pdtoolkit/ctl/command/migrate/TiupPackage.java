@@ -20,7 +20,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 /**
  * The archive from {@code scripts/package --tiup}.
  *
- * @param version the toolkit's version as TiUP writes it, such as v0.9.0
+ * @param version the toolkit's version as TiUP writes it, such as v0.10.0
  * @param architecture TiUP's name for the processor that the packaged runtime needs
  */
 record TiupPackage(Path file, String version, String architecture, String sha256) {
