@@ -29,6 +29,8 @@ final class GroupView implements Consensus {
     private final Membership membership;
     private final ConsensusLoop loop;
     private final CompletableFuture<Void> published;
+    private final CompletableFuture<Void> removed;
+    private volatile boolean stopping;
     private volatile CompletableFuture<Void> caughtUp = CompletableFuture.completedFuture(null);
     private volatile boolean promotedInLog;
     private volatile Supplier<MemberState> regions = () -> MemberState.SERVING;
@@ -38,7 +40,9 @@ final class GroupView implements Consensus {
             GroupState state,
             Membership membership,
             ConsensusLoop loop,
-            CompletableFuture<Void> published) {
+            CompletableFuture<Void> published,
+            CompletableFuture<Void> removed) {
+        this.removed = removed;
         this.memberId = memberId;
         this.state = state;
         this.membership = membership;
@@ -50,13 +54,20 @@ final class GroupView implements Consensus {
         regions = source;
     }
 
+    void onStopping() {
+        stopping = true;
+    }
+
     @Override
     public MemberState memberState() {
         if (storageDamage().isPresent()) {
             return MemberState.DAMAGED;
         }
-        if (membership.isRemoved(memberId)) {
+        if (removed.isDone()) {
             return MemberState.REMOVED;
+        }
+        if (stopping) {
+            return MemberState.STOPPING;
         }
         if (loop.isTransferring()) {
             return MemberState.HANDING_OVER;

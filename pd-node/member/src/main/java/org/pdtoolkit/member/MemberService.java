@@ -51,6 +51,7 @@ final class MemberService implements MemberChanges {
     private final PeerDirectory network;
     private final KvService kv;
     private final ConsensusLoop consensus;
+    private volatile Handover handover;
 
     MemberService(
             NodeContext context,
@@ -156,6 +157,43 @@ final class MemberService implements MemberChanges {
         Map<Long, List<String>> others = new HashMap<>(peerUrls);
         others.remove(self);
         network.redirect(others);
+    }
+
+    void handOverWith(Handover planned) {
+        handover = planned;
+    }
+
+    @Override
+    public boolean plansHandovers() {
+        return handover != null;
+    }
+
+    /** A stuck thread could not run the handover. */
+    private boolean mayHandOver() {
+        return handover != null && state.leading() && !state.isSlow();
+    }
+
+    @Override
+    public CompletableFuture<Void> moveLeader(long target) {
+        Member member = membership.find(target);
+        boolean electable = member != null && !member.learner() && !state.isPeerCutOff(target);
+        // Raft refuses any other target, which must not cost the PD leader its term.
+        return mayHandOver() && electable && target != self
+                ? handover.moveTo(member).exceptionallyCompose(MemberService::moveFailure)
+                : consensus.transferLeader(target);
+    }
+
+    private static CompletableFuture<Void> moveFailure(Throwable failure) {
+        return KvException.unwrapped(failure).getCause() instanceof KvException cause
+                ? CompletableFuture.failedFuture(cause)
+                : refused(KvError.NOT_LEADER);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> handOverBeforeRemoval(long id) {
+        return id == self && mayHandOver() && checkRemove(id) == null
+                ? handover.beforeRemoval().handle((done, failure) -> failure == null)
+                : CompletableFuture.completedFuture(false);
     }
 
     @Override

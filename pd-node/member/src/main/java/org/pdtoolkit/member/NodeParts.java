@@ -144,7 +144,12 @@ final class NodeParts {
         compaction = new HistoryCompaction(numbers.compaction(), context.now(), machine, kv, quota);
         view =
                 new GroupView(
-                        identity.memberId(), state, membership, consensus, publication.ready());
+                        identity.memberId(),
+                        state,
+                        membership,
+                        consensus,
+                        publication.ready(),
+                        removal.known());
         members =
                 new MemberService(
                         context, options, view, membership, state, directory, etcd, consensus);

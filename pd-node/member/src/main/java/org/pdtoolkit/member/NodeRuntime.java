@@ -4,7 +4,6 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -67,7 +66,7 @@ public final class NodeRuntime implements AutoCloseable {
     private Runnable watchesEnd = () -> {};
     private Runnable corruptionEnd = () -> {};
     private Runnable guardEnd = () -> {};
-    private final List<Runnable> damageListeners = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Void> damaged = new CompletableFuture<>();
 
     private NodeRuntime(NodeParts parts) {
         this.parts = parts;
@@ -131,7 +130,12 @@ public final class NodeRuntime implements AutoCloseable {
                 parts.decision.kind(),
                 parts.state.appliedIndex(),
                 HistoryFormat.describe(history()));
-        parts.guard.start(() -> parts.log.last().index(), this::leaveCluster);
+        parts.guard.start(
+                () -> parts.log.last().index(),
+                () -> {
+                    damaged.complete(null);
+                    leaveCluster();
+                });
         consensusEnd = parts.workers.start("consensus", parts.consensus);
         applyEnd = parts.workers.start("apply", parts.apply);
         watchesEnd = parts.workers.start("watch", parts.watches);
@@ -186,9 +190,21 @@ public final class NodeRuntime implements AutoCloseable {
         parts.guard.onFatal(failure);
     }
 
-    /** Adds a listener that runs when damaged storage makes this member leave the cluster. */
-    public void onStorageDamage(Runnable listener) {
-        damageListeners.add(listener);
+    /**
+     * Adds a listener that runs once this member {@link MemberState#hasLeft}. It must not block.
+     */
+    public void onLeaving(Runnable listener) {
+        CompletableFuture<Void> unused = damaged.runAfterEither(parts.removal.known(), listener);
+    }
+
+    /** Enters {@link MemberState#STOPPING}. */
+    public void onStopping() {
+        parts.view.onStopping();
+    }
+
+    /** Sets the handover that precedes etcd's MoveLeader and the removal of the leader. */
+    public void handOverWith(MemberChanges.Handover planned) {
+        parts.members.handOverWith(planned);
     }
 
     public RoundTrips roundTrips() {
@@ -225,8 +241,8 @@ public final class NodeRuntime implements AutoCloseable {
 
     /** Returns whether the consensus, apply and watched threads have made progress in this time. */
     public boolean isAlive(long withinMillis) {
-        // The service manager must not kill a damaged member, whose memory may hold the only copy.
-        return parts.state.storageDamage().isPresent()
+        return parts.view.memberState().actionFor(MemberState.Call.WATCHDOG)
+                        == MemberState.Action.EXEMPT
                 || parts.consensus.isAlive(TimeUnit.MILLISECONDS.toNanos(withinMillis));
     }
 
@@ -336,9 +352,9 @@ public final class NodeRuntime implements AutoCloseable {
         return parts.membership.nameOf(id);
     }
 
-    /** Returns whether this member has applied its own removal. */
+    /** Returns whether this member has applied its own removal, or learned of it from a peer. */
     public boolean isRemoved() {
-        return parts.membership.isRemoved(parts.identity.memberId());
+        return parts.removal.known().isDone();
     }
 
     public int peersUp() {
@@ -423,8 +439,7 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /** Leaves like a process that exits, so that the peers elect another leader at once. */
-    private void leaveCluster() {
-        damageListeners.forEach(Runnable::run);
+    public void leaveCluster() {
         stopConsensus();
         parts.transport.close();
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -53,6 +54,7 @@ final class RemovalShutdown {
     private final AtomicLong toldNanos = new AtomicLong();
 
     private final Set<Long> told = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Void> known = new CompletableFuture<>();
 
     /**
      * Whether the wait for confirmations of the removal has been logged. Only the timer thread
@@ -139,7 +141,13 @@ final class RemovalShutdown {
     void onRemoved() {
         if (sinceNanos.compareAndSet(0, context.now() | 1)) {
             LOG.error("{}", exception().getMessage());
+            known.complete(null);
         }
+    }
+
+    /** Returns a future that completes when this member learns of its removal. */
+    CompletableFuture<Void> known() {
+        return known;
     }
 
     /** Called when a peer confirms that it has applied the removal. */

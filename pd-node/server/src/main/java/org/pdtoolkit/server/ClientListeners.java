@@ -13,7 +13,6 @@ import org.pdtoolkit.config.EtcdKeys;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.etcdapi.gateway.JsonGateway;
 import org.pdtoolkit.etcdapi.gateway.LocalServices;
-import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.net.observe.RpcMetrics;
 import org.pdtoolkit.net.port.ByteCount;
 import org.pdtoolkit.net.port.HttpHandler;
@@ -32,7 +31,7 @@ import org.pdtoolkit.server.observe.ClientMemoryMetrics;
  * for metrics.
  */
 record ClientListeners(
-        NodePorts ports, LocalServices local, Optional<PdServices> pd, ClientEviction eviction)
+        NodePorts ports, LocalServices local, Optional<PdServices> pd, MemberGate gate)
         implements AutoCloseable {
 
     /** Binds the ports, unless they are bound, and starts serving. */
@@ -54,13 +53,12 @@ record ClientListeners(
                                                         () ->
                                                                 ServerInterceptors.intercept(
                                                                         service, before))));
-        // The last interceptor runs first, so roles are checked before a call is forwarded.
+        // The last interceptor runs first: the state, the roles, and forwarding to the leader.
         List<ServerInterceptor> guards = new ArrayList<>();
         pd.ifPresent(joined -> guards.add(joined.proxyForwarding()));
-        ClientEviction eviction = new ClientEviction(node, ports);
-        node.runtime().onStorageDamage(eviction::start);
-        guards.add(eviction);
         guards.addAll(wiring.collect(Wiring::guards));
+        MemberGate gate = new MemberGate(node, ports);
+        guards.add(gate);
         services.replaceAll(service -> () -> ServerInterceptors.intercept(service, guards));
         ClientMemoryMetrics.register(node.metrics());
         long plaintextUrls = NodeAddresses.urlsWithoutCertificate(config);
@@ -86,22 +84,11 @@ record ClientListeners(
                         gateway(config, local),
                         wiring.placement().map(leader -> pdApi(node, leader)));
         PortServices content =
-                PortServices.of(services, withState(node, http))
+                PortServices.of(services, gate.withState(http))
                         .tracedBy(calls, new ByteCount(calls::received, calls::sent))
                         .withFastPath(config.unaryFastPath() ? fastPath() : UnaryFastPath.NONE);
         ports.serve(content, http, node.runtime().ready());
-        return new ClientListeners(ports, local, pd, eviction);
-    }
-
-    /** Reads the state first: only a request that arrives after the member has left has not run. */
-    private static HttpHandler withState(NodeContext node, HttpHandler api) {
-        return call -> {
-            MemberState state = node.runtime().consensus().memberState();
-            return state.hasLeft()
-                    ? api.handle(call)
-                            .thenApply(reply -> reply.with(MemberState.HEADER, state.label()))
-                    : api.handle(call);
-        };
+        return new ClientListeners(ports, local, pd, gate);
     }
 
     private static HttpHandler gateway(NodeConfig config, LocalServices local) {
@@ -149,8 +136,8 @@ record ClientListeners(
 
     @Override
     public void close() {
-        eviction.close();
         ports.close();
+        gate.close();
         local.close();
         pd.ifPresent(PdServices::close);
     }

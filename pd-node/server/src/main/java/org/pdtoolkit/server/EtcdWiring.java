@@ -70,7 +70,7 @@ final class EtcdWiring implements Wiring {
         endpoints = new EtcdEndpoints(checks, node.metrics());
         probes = MemberProbe.responder(runtime.raftClusterId(), runtime.consensus().memberId());
         // PD's clients ask this service before they send reads or forwarded calls to a member.
-        runtime.onStorageDamage(grpcHealth::enterTerminalState);
+        runtime.onLeaving(grpcHealth::enterTerminalState);
     }
 
     /** Returns the service that verifies the tokens and passwords of etcd users. */

@@ -1,6 +1,5 @@
 package org.pdtoolkit.server;
 
-import io.grpc.ServerInterceptor;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -8,8 +7,6 @@ import org.pdtoolkit.cluster.access.TidbCallers;
 import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.peer.ForeignPeer;
-import org.pdtoolkit.net.member.Destination;
-import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.pdapi.grpc.member.NewVoters;
 import org.pdtoolkit.pdapi.http.IdentityEndpoints;
@@ -20,27 +17,21 @@ final class IdentityWiring implements Wiring {
     private final NodeContext node;
     private final PlacementDriver driver;
     private final ClusterWiring cluster;
-    private final MemberConnections relay;
+
     private final NewVoters voters;
 
     IdentityWiring(NodeContext node, PlacementWiring placement, ClusterWiring cluster) {
         this.node = node;
         this.cluster = cluster;
         driver = placement.driver();
-        relay = node.members().forwarding("member list");
+
         NodeRuntime runtime = node.runtime();
         voters =
                 new NewVoters(
                         runtime.consensus().memberId(),
                         runtime.consensus()::members,
                         new TidbCallers(placement.store())::anyAlive,
-                        urls -> relay.to(Destination.anyMember(runtime.raftClusterId(), urls)),
                         SystemClock.INSTANCE::monotonicMillis);
-    }
-
-    @Override
-    public List<ServerInterceptor> guards() {
-        return List.of(voters);
     }
 
     @Override
@@ -56,19 +47,11 @@ final class IdentityWiring implements Wiring {
                         });
     }
 
-    /** Deployment tools stop a member right after its removal, so a signal waits too. */
     @Override
-    public void beforeExit(boolean removed) {
-        try {
-            voters.awaitClients(removed || node.runtime().isRemoved());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    public void beforeExit(boolean removed) throws InterruptedException {
+        if (removed) {
+            voters.awaitClients();
         }
-    }
-
-    @Override
-    public void close() {
-        relay.close();
     }
 
     @Override

@@ -1,9 +1,9 @@
 package org.pdtoolkit.server;
 
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -27,9 +27,9 @@ final class NodePorts implements AutoCloseable {
     private static final int STREAMS_MAX = 100_000;
 
     private final NodeConfig config;
-    private final List<ClientPort> clients = new ArrayList<>();
-    private final List<ClientPort> http = new ArrayList<>();
-    private final List<ClientPort> metrics = new ArrayList<>();
+    private final List<ClientPort> clients = new CopyOnWriteArrayList<>();
+    private final List<ClientPort> http = new CopyOnWriteArrayList<>();
+    private final List<ClientPort> metrics = new CopyOnWriteArrayList<>();
     private boolean listening;
 
     NodePorts(NodeConfig config) {
@@ -100,7 +100,7 @@ final class NodePorts implements AutoCloseable {
         metrics.forEach(port -> port.serve(PortServices.of(List.of(), api.monitoring()), now));
     }
 
-    /** See {@link ClientPort#refuseGrpc}. Do not call during {@link #close}. */
+    /** See {@link ClientPort#refuseGrpc}. Does not block. */
     void refuseGrpc(boolean refuse) {
         clients.forEach(port -> port.refuseGrpc(refuse));
         http.forEach(port -> port.refuseGrpc(refuse));
@@ -125,7 +125,7 @@ final class NodePorts implements AutoCloseable {
 
     /** Closes the ports that are open. May be called again. */
     @Override
-    public void close() {
+    public synchronized void close() {
         List<List<ClientPort>> all = List.of(clients, http, metrics);
         all.forEach(ports -> ports.forEach(ClientPort::stopAccepting));
         all.forEach(ports -> ports.forEach(ClientPort::close));

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLSocketFactory;
@@ -120,16 +120,18 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                 && ProxyNode.usage(config.dataDir()) == ProxyNode.Usage.NONE) {
             coldStarts.resolveEarly();
         }
-        List<Wiring> running = new CopyOnWriteArrayList<>();
+        AtomicReference<PdNode> running = new AtomicReference<>();
         NodeRuntime runtime =
                 NodeRuntime.open(
                         options,
                         coldStarts,
                         cause -> {
-                            if (cause instanceof MemberRemovedException) {
-                                running.forEach(part -> part.beforeExit(true));
+                            PdNode node = running.get();
+                            if (node != null && cause instanceof MemberRemovedException) {
+                                node.afterRemoval(() -> onFatal.accept(cause));
+                            } else {
+                                onFatal.accept(cause);
                             }
-                            onFatal.accept(cause);
                         });
         NodeThreads threads = NodeThreads.start(runtime::onFatal);
         try {
@@ -142,7 +144,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
                             tls, runtime.raftClusterId(), runtime.peerTraffic()::isDisconnected);
             NodeContext context = new NodeContext(config, runtime, threads, tls, members, metrics);
             PdNode node = start(context, build.apply(context), ports);
-            running.addAll(node.wiring.all());
+            running.set(node);
             return node;
         } catch (BindException e) {
             throw stopped(runtime, threads, new NodeStartException(e.getMessage(), e));
@@ -253,6 +255,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
             case LOADING -> role(group) + "; loading regions: " + wiring.regionsRead() + " so far";
             case CATCHING_UP -> role(group) + "; catching up";
             case HANDING_OVER -> "handing over the leadership";
+            case STOPPING -> "stopping";
             case DAMAGED -> "left the cluster: " + group.storageDamage().orElseThrow();
             case REMOVED -> "removed; exits when its clients know another member";
         };
@@ -275,15 +278,43 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
         return runtime.isAlive(withinMillis);
     }
 
+    /** Exits once no client needs this member. Returns at once: the caller ticks Raft. */
+    private void afterRemoval(Runnable exit) {
+        Runnable leave =
+                () -> {
+                    try {
+                        runtime.leaveCluster();
+                        awaitClients();
+                        // Lets the forwarded calls finish, among them this member's removal.
+                        listeners.ports().close();
+                    } finally {
+                        exit.run();
+                    }
+                };
+        new Thread(leave, "removal").start();
+    }
+
+    /** Deployment tools stop a member right after its removal, so a signal waits as long. */
+    private void awaitClients() {
+        try {
+            for (Wiring part : wiring.all()) {
+                part.beforeExit(runtime.isRemoved());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /**
-     * Resigns the PD leadership and transfers the Raft leadership. The client port closes while the
-     * member still runs, so that the calls in progress finish. The storage closes last.
+     * Hands over the leadership, or else transfers only the Raft leadership. The client port closes
+     * while the member still runs, so that the calls in progress finish. The storage closes last.
      */
     @Override
     public void close() {
         wiring.stop();
         runtime.resign();
-        wiring.all().forEach(part -> part.beforeExit(false));
+        runtime.onStopping();
+        awaitClients();
         listeners.close();
         threads.stopOwners();
         runtime.stop();

@@ -40,8 +40,8 @@ import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.PlacementConfig;
 import org.pdtoolkit.placement.PlacementEvent;
-import org.pdtoolkit.placement.WriteDrain;
 import org.pdtoolkit.placement.driver.PlacementDriver;
+import org.pdtoolkit.placement.election.PlannedHandover;
 import org.pdtoolkit.server.observe.MeasuredKv;
 import org.pdtoolkit.server.observe.NodeMetrics;
 import org.pdtoolkit.server.observe.PlacementMetrics;
@@ -59,7 +59,9 @@ final class PlacementWiring implements Wiring {
 
     private static final int TICK_MILLIS = 50;
     private static final int LOCAL_TSO_TICK_MILLIS = 25;
-    private static final int STEP_DOWN_SECONDS = 2;
+
+    /** The time that the "cluster" thread gets to end a stop, beyond the handover's own limit. */
+    private static final long STOP_MARGIN_MILLIS = 1_000;
 
     /**
      * The placeholder that PD reports for an unknown Git commit or build time. pd-node's builds are
@@ -234,6 +236,7 @@ final class PlacementWiring implements Wiring {
     @Override
     public void start() {
         driver.start();
+        node.runtime().handOverWith(driver);
         node.threads().cluster().every(tickMillis(), this::tick);
         node.threads().cluster().every(NamedPriorities.TICK_MILLIS, priorities::tick);
         node.runtime().watchThread("cluster", node.threads().cluster()::finishedTasks);
@@ -256,17 +259,13 @@ final class PlacementWiring implements Wiring {
         return (int) Math.min(longest, settings.tsoUpdateIntervalMillis());
     }
 
-    /** Resigns the PD leadership. */
+    /** Hands over the PD leadership. */
     @Override
     public void stop() {
         change.stop();
         try {
-            driver.writes()
-                    .close()
-                    .copy()
-                    .completeOnTimeout(null, WriteDrain.WAIT_MILLIS, TimeUnit.MILLISECONDS)
-                    .get();
-            driver.stop().get(STEP_DOWN_SECONDS, TimeUnit.SECONDS);
+            driver.stop()
+                    .get(PlannedHandover.STOP_MILLIS + STOP_MARGIN_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("failed to resign the PD leadership: {}", e.toString());
         } catch (InterruptedException e) {

@@ -11,8 +11,6 @@ import org.pdtoolkit.cluster.region.HotRegionStorage;
 import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.kv.group.MemberState;
-import org.pdtoolkit.net.member.Destination;
-import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.rest.GoTimes;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.BackgroundPool;
@@ -53,7 +51,7 @@ final class RegionWiring implements Wiring {
     private final HistoryWiring history;
     private final RegionQueryMetrics queries = new RegionQueryMetrics();
     private final RegionSyncClient follower;
-    private final MemberConnections relay;
+
     private final StoreReconnects reconnects;
     private final HotRegionStorage hotHistory;
     private final BackgroundPool scans =
@@ -88,15 +86,11 @@ final class RegionWiring implements Wiring {
                         node.config().dataDir(),
                         SystemClock.INSTANCE,
                         history.queries().executor());
-        relay = node.members().forwarding("member list");
+
         reconnects =
                 new StoreReconnects(
                         cluster.streams(),
                         node.runtime().consensus(),
-                        urls ->
-                                relay.to(
-                                        Destination.anyMember(
-                                                node.runtime().raftClusterId(), urls)),
                         placement.timestamps()::endStreams);
         queries.register(node.metrics());
         node.runtime().reportRegions(this::holdsRegions, this::regionState);
@@ -232,17 +226,13 @@ final class RegionWiring implements Wiring {
     }
 
     @Override
-    public void beforeExit(boolean removed) {
-        try {
-            reconnects.awaitStores(removed);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    public void beforeExit(boolean removed) throws InterruptedException {
+        reconnects.awaitStores(removed);
     }
 
     @Override
     public void close() {
-        relay.close();
+
         follower.close();
         scans.close();
     }

@@ -70,10 +70,11 @@ interface Wiring extends AutoCloseable {
     default void stop() {}
 
     /**
-     * Runs when the member no longer leads and its client port is still open. Blocks for a bounded
-     * time. After a removal it runs on any thread, without {@link #stop} and {@link #close}.
+     * Waits, for a bounded time, for the clients that still need this member. Runs when the member
+     * no longer leads and its client port is still open. After a removal it also runs on a thread
+     * of its own, without {@link #stop} and {@link #close}.
      */
-    default void beforeExit(boolean removed) {}
+    default void beforeExit(boolean removed) throws InterruptedException {}
 
     /**
      * Releases resources, after the ports and the Raft member have stopped, before the storage

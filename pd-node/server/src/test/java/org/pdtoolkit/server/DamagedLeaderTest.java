@@ -1,6 +1,7 @@
 package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -147,6 +148,8 @@ class DamagedLeaderTest {
                                 url + "/v3/watch",
                                 "{\"create_request\":{\"key\":\"YQ==\"}}");
         assertTrue(gateway.contains("use another member"), gateway);
+        String snapshot = TestHttp.plain().outcome("POST", url + "/v3/maintenance/snapshot", "{}");
+        assertFalse(snapshot.contains("use another member"), "the snapshot is refused");
     }
 
     private static void awaitGrpc(URI url, boolean accepted) {

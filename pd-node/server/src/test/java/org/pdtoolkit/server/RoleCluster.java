@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.server.ApiClient.Response;
@@ -35,6 +36,9 @@ import org.pdtoolkit.tools.certs.CertsCommand;
 final class RoleCluster implements AutoCloseable {
     static final List<String> ROLES = List.of("reader", "store", "operator", "admin");
     static final String PASSWORD = "hunter2:é";
+
+    /** A further part of each member. Set before the start. */
+    Wiring extra = new Wiring() {};
 
     private final Path directory;
     private final boolean tls;
@@ -109,8 +113,17 @@ final class RoleCluster implements AutoCloseable {
                 new ConfigReloader(args(name, all), Map.of(), config, () -> members.get(name));
         reloaders.put(name, reloader);
         members.put(
-                name,
-                PdNode.start(config, context -> NodeWiring.of(context, reloader), failure -> {}));
+                name, PdNode.start(config, context -> wiring(context, reloader), failure -> {}));
+    }
+
+    private NodeWiring wiring(NodeContext context, ConfigReloader reloader) {
+        NodeWiring usual = NodeWiring.of(context, reloader);
+        return new NodeWiring(
+                Stream.concat(usual.all().stream(), Stream.of(extra)).toList(), usual.placement());
+    }
+
+    PdNode member(String name) {
+        return members.get(name);
     }
 
     List<String> members() {

@@ -201,6 +201,11 @@ public final class ClusterTimestamps {
         return cluster.query(this::external);
     }
 
+    /** Returns the external timestamp while the leader loads the regions, which it then has. */
+    public long storedExternal() {
+        return stored(KeyPath.EXTERNAL_TIMESTAMP);
+    }
+
     private long external(Scheduling state) {
         return isInitialized(state) ? stored(KeyPath.EXTERNAL_TIMESTAMP) : NONE;
     }

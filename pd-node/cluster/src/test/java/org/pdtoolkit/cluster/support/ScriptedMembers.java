@@ -66,4 +66,9 @@ public final class ScriptedMembers implements MemberChanges {
     public CompletableFuture<Changed> promote(long id) {
         throw new UnsupportedOperationException();
     }
+
+    @Override
+    public CompletableFuture<Void> moveLeader(long target) {
+        throw new UnsupportedOperationException();
+    }
 }

@@ -57,7 +57,7 @@ final class AuthInterceptor implements ServerInterceptor {
      * The header that marks a call from a JSON gateway. A gateway connects with the server's own
      * certificate, so the certificate of such a call must not be used as the user's identity.
      */
-    private static final Metadata.Key<String> GATEWAY = text("grpcgateway-accept");
+    static final Metadata.Key<String> GATEWAY = text("grpcgateway-accept");
 
     private final AuthControl auth;
     private final TokenService tokens;

@@ -1,9 +1,17 @@
 package org.pdtoolkit.etcdapi.grpc;
 
+import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.etcdapi.grpc.LeaderCalls.FirstResponse;
+import org.pdtoolkit.kv.KvError;
+import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.JoinRequest;
 import org.pdtoolkit.kv.group.MemberChanges;
 import org.pdtoolkit.wire.JoinFields;
@@ -25,10 +33,21 @@ import org.pdtoolkit.wire.etcdserverpb.MemberUpdateResponse;
  * v3rpc/member.go}.
  */
 final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
+    /** Longer than a handover, and shorter than etcdctl's timeout. */
+    private static final int LEADER_SECONDS_MAX = 3;
+
     private final MemberChanges members;
+    private final Consensus consensus;
+    private final LeaderCalls toLeader;
     private final ResponseHeaders headers;
 
-    ClusterGrpcService(MemberChanges members, ResponseHeaders headers) {
+    ClusterGrpcService(
+            MemberChanges members,
+            Consensus consensus,
+            LeaderCalls toLeader,
+            ResponseHeaders headers) {
+        this.consensus = consensus;
+        this.toLeader = toLeader;
         this.members = members;
         this.headers = headers;
     }
@@ -69,14 +88,54 @@ final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberRemove(
             MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> client) {
+        Executor caller = Context.current().fixedContextExecutor(Runnable::run);
         EtcdResponses.send(
                 client,
-                () -> members.remove(request.getID()),
-                changed ->
-                        MemberRemoveResponse.newBuilder()
-                                .setHeader(headers.withoutRevision())
-                                .addAllMembers(members(changed.members()))
-                                .build());
+                () ->
+                        members.handOverBeforeRemoval(request.getID())
+                                .thenComposeAsync(handedOver -> remove(request), caller),
+                response -> response.toBuilder().setHeader(headers.withoutRevision()).build());
+    }
+
+    /**
+     * Asks the leader first if the member to remove is the leader, which must hand over, or is this
+     * member, which could not audit the result. If the leader declines for any reason, such as
+     * having handed over, this member proposes the removal itself.
+     */
+    private CompletableFuture<MemberRemoveResponse> remove(MemberRemoveRequest request) {
+        long id = request.getID();
+        long leader = consensus.leaderId();
+        if (leader != consensus.memberId() && ForwardedCallInterceptor.isForwarded()) {
+            return CompletableFuture.failedFuture(new KvException(KvError.NOT_LEADER));
+        }
+        if (!members.plansHandovers() || (id != leader && id != consensus.memberId())) {
+            return removeHere(id);
+        }
+        return toLeader.otherLeader()
+                .map(
+                        channel ->
+                                removeAt(channel, request)
+                                        .exceptionallyCompose(e -> removeHere(id)))
+                .orElseGet(() -> removeHere(id));
+    }
+
+    private static CompletableFuture<MemberRemoveResponse> removeAt(
+            Channel leader, MemberRemoveRequest request) {
+        FirstResponse<MemberRemoveResponse> response = new FirstResponse<>();
+        ClusterGrpc.newStub(leader)
+                .withDeadlineAfter(LEADER_SECONDS_MAX, TimeUnit.SECONDS)
+                .withInterceptors(ForwardedCallInterceptor.mark())
+                .memberRemove(request, response);
+        return response.future();
+    }
+
+    private CompletableFuture<MemberRemoveResponse> removeHere(long id) {
+        return members.remove(id)
+                .thenApply(
+                        changed ->
+                                MemberRemoveResponse.newBuilder()
+                                        .addAllMembers(members(changed.members()))
+                                        .build());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.pdtoolkit.etcdapi.grpc;
 
 import io.grpc.BindableService;
+import io.grpc.Metadata;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import java.util.List;
@@ -60,7 +61,8 @@ public final class EtcdServices implements AutoCloseable {
         access = new AuthInterceptor(who.auth(), who.tokens(), who.certificateNames());
         MessageSizeInterceptor messages = new MessageSizeInterceptor(backend.messageBytesMax());
         KvGrpcService kv = new KvGrpcService(store, reads, headers, backend.requestBytesMax());
-        ClusterGrpcService cluster = new ClusterGrpcService(backend.members(), headers);
+        ClusterGrpcService cluster =
+                new ClusterGrpcService(backend.members(), backend.consensus(), toLeader, headers);
         LeaseGrpcService leases = new LeaseGrpcService(store, toLeader, headers);
         WatchGrpcService watch =
                 new WatchGrpcService(
@@ -108,6 +110,11 @@ public final class EtcdServices implements AutoCloseable {
     /** Returns the interceptor that identifies a caller by token or client certificate. */
     public ServerInterceptor authenticator() {
         return access;
+    }
+
+    /** Marks a call that a member forwards, so that its certificate does not count as the user. */
+    public static void ignoreCertificate(Metadata headers) {
+        headers.put(AuthInterceptor.GATEWAY, "*/*");
     }
 
     /** Stops the thread pools and closes the channels to other members. */

@@ -56,6 +56,12 @@ final class ForwardedCallInterceptor implements ServerInterceptor {
         return metadata.containsKey(MARK);
     }
 
+    /** Returns whether another member forwarded the current call. */
+    static boolean isForwarded() {
+        Incoming caller = CALLER.get();
+        return caller != null && isForwarded(caller.metadata());
+    }
+
     /** Returns an interceptor that marks a call as forwarded and identifies the current caller. */
     static ClientInterceptor mark() {
         return Marking.INSTANCE;

@@ -2,6 +2,7 @@ package org.pdtoolkit.etcdapi.grpc;
 
 import io.grpc.Channel;
 import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +13,6 @@ import java.util.function.Supplier;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Consensus;
-import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.wire.ErrorCatalogue;
@@ -51,6 +51,16 @@ final class LeaderCalls {
         return new Call<>(here, there).start();
     }
 
+    /** Returns a channel to the leader, if that is another member and has a client URL. */
+    Optional<Channel> otherLeader() {
+        long leader = consensus.leaderId();
+        return consensus.members().stream()
+                .filter(member -> member.id() == leader && leader != consensus.memberId())
+                .filter(member -> !member.clientUrls().isEmpty())
+                .findFirst()
+                .map(channels::to);
+    }
+
     private final class Call<T> {
         private final Supplier<CompletableFuture<T>> here;
         private final Function<Channel, CompletableFuture<T>> there;
@@ -81,16 +91,9 @@ final class LeaderCalls {
 
         /** Starts the request, or returns {@code null} if no leader with a client URL is known. */
         private CompletableFuture<T> send() {
-            long leader = consensus.leaderId();
-            if (leader == consensus.memberId()) {
-                return here.get();
-            }
-            for (Member member : consensus.members()) {
-                if (member.id() == leader && !member.clientUrls().isEmpty()) {
-                    return there.apply(channels.to(member));
-                }
-            }
-            return null;
+            return consensus.leaderId() == consensus.memberId()
+                    ? here.get()
+                    : otherLeader().map(there).orElse(null);
         }
 
         /** Returns whether a retry may succeed. */
@@ -103,6 +106,30 @@ final class LeaderCalls {
             return status.getCode() == Status.Code.UNAVAILABLE
                     || status.getCode() == Status.Code.DEADLINE_EXCEEDED
                     || ErrorCatalogue.ETCD_NOT_LEADER.text().equals(status.getDescription());
+        }
+    }
+
+    /** Completes a future with the first response of a call, or with its failure. */
+    static final class FirstResponse<T> implements StreamObserver<T> {
+        private final CompletableFuture<T> future = new CompletableFuture<>();
+
+        CompletableFuture<T> future() {
+            return future;
+        }
+
+        @Override
+        public void onNext(T value) {
+            future.complete(value);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            future.completeExceptionally(failure);
+        }
+
+        @Override
+        public void onCompleted() {
+            future.completeExceptionally(new KvException(KvError.NOT_LEADER));
         }
     }
 }

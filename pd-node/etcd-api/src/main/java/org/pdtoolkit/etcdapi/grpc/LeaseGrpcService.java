@@ -8,9 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.pdtoolkit.etcdapi.grpc.LeaderCalls.FirstResponse;
 import org.pdtoolkit.kv.EtcdKv;
-import org.pdtoolkit.kv.KvError;
-import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrantRequest;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrantResponse;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrpc;
@@ -248,29 +247,5 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
         return LeaseGrpc.newStub(channel)
                 .withDeadlineAfter(FORWARD_SECONDS_MAX, TimeUnit.SECONDS)
                 .withInterceptors(ForwardedCallInterceptor.mark());
-    }
-
-    /** Completes a future with the first response of a call, or with its failure. */
-    private static final class FirstResponse<T> implements StreamObserver<T> {
-        private final CompletableFuture<T> future = new CompletableFuture<>();
-
-        CompletableFuture<T> future() {
-            return future;
-        }
-
-        @Override
-        public void onNext(T value) {
-            future.complete(value);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            future.completeExceptionally(failure);
-        }
-
-        @Override
-        public void onCompleted() {
-            future.completeExceptionally(new KvException(KvError.NOT_LEADER));
-        }
     }
 }

@@ -55,7 +55,7 @@ final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> client) {
         EtcdResponses.send(
                 client,
-                () -> backend.consensus().transferLeader(request.getTargetID()),
+                () -> backend.members().moveLeader(request.getTargetID()),
                 done -> MoveLeaderResponse.getDefaultInstance());
     }
 

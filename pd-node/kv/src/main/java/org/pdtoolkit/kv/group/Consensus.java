@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 public interface Consensus {
     /** The next step for a running member with {@link #storageDamage}. */
     String STORAGE_DAMAGE_ADVICE =
-            "If files were only moved, move them back. If the other members have a quorum,"
-                    + " stop this one and run 'pd-node storage repair'."
-                    + " Otherwise its memory may hold the only copy: run 'pdctl snapshot save"
-                    + " --allow-stale FILE' before any restart, and then 'pdctl recover'";
+            "If files were only moved, move them back. Otherwise this member's memory may hold the"
+                    + " only copy: before any restart, run 'pdctl snapshot save --allow-stale"
+                    + " FILE' with only its URL. Then run 'pdctl recover' with all URLs; if the"
+                    + " others have this cluster's quorum, 'pd-node storage repair' suffices";
 
     /** Returns the id of this member. */
     long memberId();

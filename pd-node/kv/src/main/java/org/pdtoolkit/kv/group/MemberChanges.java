@@ -24,6 +24,33 @@ public interface MemberChanges {
         }
     }
 
+    /** The planned handover of a layer that leads together with Raft's leader (ADR 0030). */
+    interface Handover {
+        /** Hands over to a voter. A failure of the Raft transfer is the failure's cause. */
+        CompletableFuture<Void> moveTo(Member target);
+
+        /** Hands over to the best member, so that the next leader can remove this one. */
+        CompletableFuture<Void> beforeRemoval();
+    }
+
+    /** Returns whether a leader that is to be removed must get the request, to hand over first. */
+    default boolean plansHandovers() {
+        return false;
+    }
+
+    /**
+     * Hands over the leadership if {@code id} is this member, it leads and it may be removed. Never
+     * fails: a leader that cannot hand over removes itself.
+     *
+     * @return whether this member has handed over, so that the next leader should remove it
+     */
+    default CompletableFuture<Boolean> handOverBeforeRemoval(long id) {
+        return CompletableFuture.completedFuture(false);
+    }
+
+    /** Like {@link Consensus#transferLeader}, but with the planned handover, if there is one. */
+    CompletableFuture<Void> moveLeader(long target);
+
     /** Returns the members in id order. A linearizable read first waits for ReadIndex. */
     CompletableFuture<List<Member>> list(boolean linearizable);
 

@@ -119,8 +119,20 @@ public final class MemberDialer {
         return http;
     }
 
-    Destination destination(Member member) {
+    public Destination destination(Member member) {
         return new Destination(clusterId, member.id(), member.name(), member.clientUrls());
+    }
+
+    /** Returns any voter of this process's cluster besides {@code self}, if one has a URL. */
+    public Optional<Destination> anyOtherVoter(List<Member> members, long self) {
+        List<String> urls =
+                members.stream()
+                        .filter(member -> member.id() != self && !member.learner())
+                        .flatMap(member -> member.clientUrls().stream())
+                        .toList();
+        return urls.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Destination.anyMember(clusterId, urls));
     }
 
     /** Returns whether a link leads to one of the destination's present URLs. */

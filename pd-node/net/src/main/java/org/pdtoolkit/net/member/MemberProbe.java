@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pdtoolkit.net.port.RawBytesMarshaller;
@@ -35,6 +36,10 @@ import org.pdtoolkit.wire.etcdserverpb.MemberListResponse;
  * hexadecimal. Earlier releases, pd-server and etcd lack it, and are asked for their member list.
  */
 public final class MemberProbe {
+    /** The header of a member list that names the history and the PD cluster id of its data. */
+    public static final Metadata.Key<String> HISTORY =
+            Metadata.Key.of("pd-history", Metadata.ASCII_STRING_MARSHALLER);
+
     private static final Metadata.Key<String> CALLER =
             Metadata.Key.of("pd-member-probe", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> IDENTITY =
@@ -127,6 +132,24 @@ public final class MemberProbe {
                             }
                             return CompletableFuture.completedFuture(null);
                         });
+    }
+
+    /**
+     * Makes a linearizable read, and returns the server's {@link #HISTORY}. The result is "" if the
+     * server reaches no quorum or lacks the header, as releases before 0.10.0 do. Never fails.
+     */
+    public static CompletableFuture<String> historyWithQuorum(Channel channel, long timeoutNanos) {
+        return new MemberProbe()
+                .call(
+                        channel,
+                        ClusterGrpc.getMemberListMethod(),
+                        MemberListRequest.newBuilder().setLinearizable(true).build(),
+                        Deadline.after(timeoutNanos, TimeUnit.NANOSECONDS))
+                .handle(
+                        (response, failure) ->
+                                failure == null && response.message().isPresent()
+                                        ? Objects.toString(response.headers().get(HISTORY), "")
+                                        : "");
     }
 
     /** Makes one round trip, and returns the identity that the server reports, or "". */

@@ -256,12 +256,14 @@ public final class ClientPort implements AutoCloseable {
     }
 
     /**
-     * Starts or stops refusing gRPC connections. Starting closes all connections, as a crash does;
-     * HTTP clients can connect again.
+     * Starts or stops refusing gRPC connections, except those of clients that make only one call.
+     * Starting closes the open ones, as a crash does.
      */
     public void refuseGrpc(boolean refuse) {
         if (!refusesGrpc.getAndSet(refuse) && refuse) {
-            open.forEach(ClientPort::closeAbruptly);
+            open.stream()
+                    .filter(channel -> channel.hasAttr(ProtocolSniffer.EVICTABLE))
+                    .forEach(ClientPort::closeAbruptly);
         }
     }
 

@@ -1,6 +1,9 @@
 package org.pdtoolkit.net.port;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -36,14 +39,20 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
     }
 
     /**
-     * Starts the upstream call.
+     * Starts the upstream call, with the deadline of the current context.
      *
      * @param call the client's call; no message may have been requested from it yet
      * @param metadata headers to send upstream
+     * @param received the client's headers, whose {@link ForwardedChain} is continued
      * @return the listener for the client's call
      */
     public static <Q, A> ServerCall.Listener<Q> start(
-            ServerCall<Q, A> call, ClientCall<Q, A> upstream, Metadata metadata) {
+            ServerCall<Q, A> call, Channel target, Metadata metadata, Metadata received) {
+        ForwardedChain.of(call, received).writeTo(metadata);
+        ClientCall<Q, A> upstream =
+                target.newCall(
+                        call.getMethodDescriptor(),
+                        CallOptions.DEFAULT.withDeadline(Context.current().getDeadline()));
         ForwardedCall<Q, A> forwarded = new ForwardedCall<>(call, upstream);
         upstream.start(forwarded, metadata);
         upstream.request(1);
@@ -51,9 +60,15 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
         return forwarded.new FromClient();
     }
 
+    /** Starts the upstream call with all of the client's headers. */
+    public static <Q, A> ServerCall.Listener<Q> start(
+            ServerCall<Q, A> call, Channel target, Metadata headers) {
+        return start(call, target, headers, headers);
+    }
+
     /**
-     * Copies an unparsed request, as etcd's services receive it. gRPC frees its buffer after the
-     * delivery, but an upstream call that is still connecting sends it later.
+     * Copies an unparsed message, as etcd's services have them. gRPC frees its buffer after the
+     * delivery, but a call that is still connecting, or is in-process, reads it later.
      */
     @SuppressWarnings("unchecked")
     private static <Q> Q detached(Q message) {
@@ -116,7 +131,7 @@ public final class ForwardedCall<Q, A> extends ClientCall.Listener<A> {
 
     @Override
     public void onMessage(A message) {
-        call.sendMessage(message);
+        call.sendMessage(detached(message));
         synchronized (this) {
             if (call.isReady()) {
                 upstream.request(1);

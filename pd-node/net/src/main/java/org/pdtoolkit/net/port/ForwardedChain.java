@@ -78,6 +78,11 @@ public record ForwardedChain(List<Hop> hops) {
         return new ForwardedChain(hops);
     }
 
+    /** Returns whether the request has made so many hops that it must be in a loop. */
+    public boolean isFull() {
+        return hops.size() == HOPS_MAX;
+    }
+
     /** Returns whether a gRPC call claims to come through a proxy or another member. */
     public static boolean isForwarded(Metadata metadata) {
         return metadata.containsKey(KEY);

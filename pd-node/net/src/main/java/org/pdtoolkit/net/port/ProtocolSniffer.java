@@ -12,6 +12,7 @@ import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +39,16 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     private static final byte[] PREFACE =
             "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final int FRAME_HEADER_BYTES = 9;
+    private static final int SETTING_BYTES = 6;
+
+    /**
+     * The first HTTP/2 setting of {@code pdctl snapshot save}, which other servers ignore. It says
+     * that the client makes one call, and so need not be made to leave.
+     */
+    private static final int SETTINGS_ONE_CALL = 0xf0d1;
+
+    /** Marks a gRPC connection without that setting. */
+    static final AttributeKey<Boolean> EVICTABLE = AttributeKey.valueOf("evictable");
 
     private static final ByteBuf PLAIN_ON_TLS =
             Unpooled.unreleasableBuffer(
@@ -133,16 +144,25 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
                 return;
             }
         }
-        if (in.readableBytes() >= PREFACE.length + FRAME_HEADER_BYTES) {
+        int payload = in.readerIndex() + PREFACE.length + FRAME_HEADER_BYTES;
+        if (in.writerIndex() < payload) {
+            return;
+        }
+        boolean hasSetting = in.getUnsignedMedium(payload - FRAME_HEADER_BYTES) >= SETTING_BYTES;
+        if (hasSetting && in.writerIndex() < payload + SETTING_BYTES) {
+            return;
+        }
+        if (!hasSetting || in.getUnsignedShort(payload) != SETTINGS_ONE_CALL) {
+            ctx.channel().attr(EVICTABLE).set(true);
             if (setup.refusesGrpc().get()) {
                 in.skipBytes(in.readableBytes());
                 ctx.close();
                 return;
             }
-            startGrpc.accept(ctx);
-            // Removing this decoder passes its buffered bytes to the next handler.
-            ctx.pipeline().remove(this);
         }
+        startGrpc.accept(ctx);
+        // Removing this decoder passes its buffered bytes to the next handler.
+        ctx.pipeline().remove(this);
     }
 
     private void startHttp(ChannelHandlerContext ctx) {

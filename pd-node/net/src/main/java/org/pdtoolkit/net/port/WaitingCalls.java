@@ -5,6 +5,7 @@ import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -31,11 +32,16 @@ public final class WaitingCalls implements ServerInterceptor {
         return RESERVATION.get();
     }
 
+    /** Returns whether the calls of a method wait indefinitely. */
+    public static boolean waits(MethodDescriptor<?, ?> method) {
+        String name = method.getBareMethodName();
+        return name.startsWith("Watch") || OTHER_METHODS.contains(name);
+    }
+
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        String method = call.getMethodDescriptor().getBareMethodName();
-        if (!method.startsWith("Watch") && !OTHER_METHODS.contains(method)) {
+        if (!waits(call.getMethodDescriptor())) {
             return next.startCall(call, headers);
         }
         ClientMemory.Reservation memory = ClientAccounts.of(call).watches().reservation();

@@ -2,6 +2,8 @@ package org.pdtoolkit.net.port;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -23,7 +25,7 @@ class ForwardedCallTest {
     @ValueSource(booleans = {false, true})
     void aCallIsClosedWheneverItsClientCancels(boolean beforeTheResponse) {
         ServerCall.Listener<String> client =
-                ForwardedCall.start(new Downstream(), new Upstream(), new Metadata());
+                ForwardedCall.start(new Downstream(), new UpstreamChannel(), new Metadata());
         Runnable cancel =
                 () -> {
                     cancelled = true;
@@ -35,6 +37,19 @@ class ForwardedCallTest {
         leader.onClose(Status.CANCELLED, new Metadata());
 
         assertEquals(List.of("response", "CANCELLED"), sent);
+    }
+
+    private final class UpstreamChannel extends Channel {
+        @Override
+        @SuppressWarnings("unchecked")
+        public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
+            return (ClientCall<Q, A>) new Upstream();
+        }
+
+        @Override
+        public String authority() {
+            return "leader";
+        }
     }
 
     private final class Downstream extends ServerCall<String, String> {
@@ -61,7 +76,7 @@ class ForwardedCallTest {
 
         @Override
         public MethodDescriptor<String, String> getMethodDescriptor() {
-            throw new UnsupportedOperationException();
+            return null;
         }
     }
 

@@ -49,6 +49,7 @@ public final class EndpointTable {
      * @param namesKeys whether an RPC reads or writes keys that the caller chooses
      * @param ownMember whether the member role may change only its own entry in the member list
      * @param local whether a member that is not the PD leader serves the request itself
+     * @param own whether a local RPC is about that member, so that no other can serve it instead
      */
     public record Rule(
             boolean isPublic,
@@ -58,12 +59,30 @@ public final class EndpointTable {
             boolean namesKeys,
             boolean ownMember,
             boolean local,
+            boolean own,
             Loading loading) {}
 
     private static final Rule NO_ROW =
-            new Rule(false, Set.of(), Effect.WRITE, false, false, false, false, Loading.REFUSES);
+            new Rule(
+                    false,
+                    Set.of(),
+                    Effect.WRITE,
+                    false,
+                    false,
+                    false,
+                    false,
+                    false,
+                    Loading.REFUSES);
     private static final Set<String> FLAGS =
-            Set.of("audit", "keys", "self", "local", "load-serves", "load-waits", "load-declines");
+            Set.of(
+                    "audit",
+                    "keys",
+                    "self",
+                    "local",
+                    "own",
+                    "load-serves",
+                    "load-waits",
+                    "load-declines");
     private static final Pattern SEPARATOR = Pattern.compile(" \\| ");
     private static final EndpointTable TABLE = new EndpointTable(ApiRoute.lines("endpoints.txt"));
 
@@ -171,6 +190,7 @@ public final class EndpointTable {
                 flags.contains("keys"),
                 flags.contains("self"),
                 flags.contains("local"),
+                flags.contains("own"),
                 Arrays.stream(Loading.values())
                         .filter(
                                 kind ->

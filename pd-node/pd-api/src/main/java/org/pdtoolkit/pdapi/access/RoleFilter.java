@@ -37,6 +37,7 @@ public final class RoleFilter implements HttpEndpoints {
                     false,
                     false,
                     false,
+                    false,
                     EndpointTable.Loading.REFUSES);
 
     private final Authorizer authorizer;

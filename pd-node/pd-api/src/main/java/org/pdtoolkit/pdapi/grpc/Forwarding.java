@@ -1,10 +1,6 @@
 package org.pdtoolkit.pdapi.grpc;
 
-import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -48,10 +44,10 @@ public final class Forwarding implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        String host = headers.get(HOST);
-        if (host == null || host.isEmpty()) {
+        if (!namesHost(headers)) {
             return next.startCall(call, headers);
         }
+        String host = headers.get(HOST);
         Optional<Member> leader =
                 leadership
                         .leader()
@@ -105,20 +101,19 @@ public final class Forwarding implements ServerInterceptor {
         return "".equals(headers.get(HOST));
     }
 
+    /** Returns whether the client has named the member that must serve the call. */
+    public static boolean namesHost(Metadata headers) {
+        String host = headers.get(HOST);
+        return host != null && !host.isEmpty();
+    }
+
     /** Passes a call on to a member, with the caller's credentials. */
-    public static <Q, A> ServerCall.Listener<Q> forward(
+    private static <Q, A> ServerCall.Listener<Q> forward(
             ServerCall<Q, A> call, Metadata headers, Channel member) {
-        CallOptions options = CallOptions.DEFAULT;
-        Deadline deadline = Context.current().getDeadline();
-        if (deadline != null) {
-            options = options.withDeadline(deadline);
-        }
-        ClientCall<Q, A> upstream = member.newCall(call.getMethodDescriptor(), options);
         Metadata metadata = new Metadata();
         metadata.put(HOST, "");
         Credentials.copy(headers, metadata);
-        ForwardedChain.of(call, headers).writeTo(metadata);
-        return ForwardedCall.start(call, upstream, metadata);
+        return ForwardedCall.start(call, member, metadata, headers);
     }
 
     private static boolean timestamps(ServerCall<?, ?> call) {

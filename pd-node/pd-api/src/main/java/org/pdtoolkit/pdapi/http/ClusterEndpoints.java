@@ -94,7 +94,8 @@ public final class ClusterEndpoints implements HttpEndpoints {
                             json.writeStartObject();
                             json.writeStringField(
                                     "raft_bootstrap_time", time(cluster.bootstrapTimeNanos()));
-                            json.writeBooleanField("is_initialized", cluster.bootstrapped());
+                            json.writeBooleanField(
+                                    "is_initialized", cluster.bootstrappedWithoutRegions());
                             json.writeStringField("replication_status", "");
                             json.writeEndObject();
                         }));

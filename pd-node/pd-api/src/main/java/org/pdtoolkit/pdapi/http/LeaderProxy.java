@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
-import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.MemberState;
+import org.pdtoolkit.net.member.Destination;
 import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.port.EndToEndHeaders;
 import org.pdtoolkit.net.port.ForwardedChain;
@@ -47,6 +48,9 @@ final class LeaderProxy {
     /** The routes that change the leader, and so must not wait for themselves. */
     private static final String LEADER_ROUTES = PdApi.V1 + "/leader/";
 
+    /** A DELETE under this path removes a member, and may change the leader too. */
+    private static final String MEMBER_ROUTES = PdApi.V1 + "/members/";
+
     /** Request headers that are not copied, because the HTTP client or this class sets them. */
     private static final Set<String> REPLACED_REQUEST_HEADERS =
             Set.of(
@@ -73,6 +77,7 @@ final class LeaderProxy {
     private final WriteDrain writes;
     private final MemberClient client;
     private final String ownName;
+    private final long memberId;
     private final Retry retry;
 
     LeaderProxy(
@@ -80,7 +85,9 @@ final class LeaderProxy {
             WriteDrain writes,
             MemberClient client,
             String ownName,
+            long memberId,
             ScheduledExecutorService timer) {
+        this.memberId = memberId;
         this.leadership = leadership;
         this.writes = writes;
         this.client = client;
@@ -151,28 +158,32 @@ final class LeaderProxy {
             if (leads()) {
                 return Retry.again();
             }
-            // A proxy takes a 503 of a member that has left for a request that has not run.
-            if (call.field(Audit.REDIRECTOR).isPresent()
-                    || (leadership.memberState().hasLeft()
-                            && call.field("X-Forwarded-For").isPresent())) {
+            if (call.field(Audit.REDIRECTOR).isPresent()) {
                 return done(refusal());
             }
-            return leadership
-                    .leader()
-                    .filter(leader -> !leader.clientUrls().isEmpty())
-                    .map(this::send)
-                    .orElseGet(
-                            () ->
-                                    leadership.memberState().hasLeft()
-                                            ? done(refusal())
-                                            : Retry.again());
+            return switch (leadership.memberState().actionFor(MemberState.Call.LEADER_HTTP)) {
+                case SERVE, EXEMPT ->
+                        leadership
+                                .leader()
+                                .filter(leader -> !leader.clientUrls().isEmpty())
+                                .map(leader -> send(client.destination(leader), true))
+                                .orElseGet(Retry::again);
+                // This member learns of no further leader, so it acts like a proxy.
+                case FORWARD ->
+                        client.anyOtherVoter(leadership.members(), memberId)
+                                .filter(others -> !ForwardedChain.of(call).isFull())
+                                .map(others -> send(others, false))
+                                .orElseGet(() -> done(refusal()));
+                case REFUSE, EVICT -> done(refusal());
+            };
         }
 
         private CompletionStage<Optional<HttpReply>> serve() {
             if (isRead()) {
                 return local.get().thenApply(reply -> Optional.of(reply).filter(this::isValid));
             }
-            if (path.startsWith(LEADER_ROUTES)) {
+            if (path.startsWith(LEADER_ROUTES)
+                    || (path.startsWith(MEMBER_ROUTES) && call.method().equals("DELETE"))) {
                 return local.get().thenApply(Optional::of);
             }
             if (!writes.tryEnter()) {
@@ -200,10 +211,14 @@ final class LeaderProxy {
             return call.method().equals("GET") || call.method().equals("HEAD");
         }
 
-        private CompletionStage<Optional<HttpReply>> send(Member leader) {
+        private CompletionStage<Optional<HttpReply>> send(Destination member, boolean isLeader) {
             CompletableFuture<HttpResponse<byte[]>> exchange;
             try {
-                exchange = client.send(leader, escapeTarget(call.target()), request(call));
+                HttpRequest.Builder request = request(call);
+                if (isLeader) {
+                    request.header(Audit.REDIRECTOR, ownName);
+                }
+                exchange = client.send(member, escapeTarget(call.target()), request);
             } catch (IllegalArgumentException unusable) {
                 return done(notForwarded());
             }
@@ -261,8 +276,7 @@ final class LeaderProxy {
             request.header(Audit.FORWARDED_NAME, PdApi.headerValue(call.certificateName()));
         }
         return request.header("X-Forwarded-Port", String.valueOf(call.client().getPort()))
-                .header(ForwardedChain.HEADER, ForwardedChain.of(call).headerValue())
-                .header(Audit.REDIRECTOR, ownName);
+                .header(ForwardedChain.HEADER, ForwardedChain.of(call).headerValue());
     }
 
     private static HttpReply copy(HttpResponse<byte[]> response) {

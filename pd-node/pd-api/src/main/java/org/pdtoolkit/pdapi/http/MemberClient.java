@@ -3,9 +3,12 @@ package org.pdtoolkit.pdapi.http;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.net.member.Destination;
 import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.member.MemberDialer;
 
@@ -16,8 +19,10 @@ public final class MemberClient implements AutoCloseable {
 
     private final MemberConnections pings;
     private final MemberConnections requests;
+    private final MemberDialer members;
 
     public MemberClient(MemberDialer members) {
+        this.members = members;
         pings = members.connections("health checks");
         requests = members.connections("HTTP forwarding");
     }
@@ -45,9 +50,17 @@ public final class MemberClient implements AutoCloseable {
                         .orElse(true);
     }
 
+    Destination destination(Member member) {
+        return members.destination(member);
+    }
+
+    Optional<Destination> anyOtherVoter(List<Member> all, long self) {
+        return members.anyOtherVoter(all, self);
+    }
+
     /** See {@link MemberConnections#send}. */
     CompletableFuture<HttpResponse<byte[]>> send(
-            Member member, String target, HttpRequest.Builder request) {
+            Destination member, String target, HttpRequest.Builder request) {
         return requests.send(
                 member,
                 target,

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpApi;
@@ -28,6 +29,14 @@ import org.pdtoolkit.placement.WriteDrain;
 public final class PdApi implements HttpApi.Dispatcher {
     public static final String V1 = "/pd/api/v1";
     public static final String ALLOW_FOLLOWER = "PD-Allow-follower-handle";
+
+    /**
+     * The response of a leader that has handed over instead of running the request. It appears in
+     * the audit log, and the client gets the next leader's response.
+     */
+    public static final HttpReply HANDED_OVER =
+            HttpResponses.message(307, "handed over; the next leader runs the request")
+                    .withAttachment(new Object());
 
     /**
      * The response header that identifies the pinged member. Two members may advertise the same
@@ -66,7 +75,7 @@ public final class PdApi implements HttpApi.Dispatcher {
             long memberId,
             ScheduledExecutorService timer) {
         this.memberId = Long.toUnsignedString(memberId);
-        this.proxy = new LeaderProxy(leadership, writes, client, name, timer);
+        this.proxy = new LeaderProxy(leadership, writes, client, name, memberId, timer);
     }
 
     /** Percent-encodes a name for use as a header value. */
@@ -81,10 +90,22 @@ public final class PdApi implements HttpApi.Dispatcher {
             String text = "the request is for another member, but this URL belongs to member ";
             return V2Api.done(HttpResponses.message(421, text + memberId));
         }
-        return wanted.isPresent() || isServedLocally(router, call, path)
-                ? router.route(call, path)
-                : proxy.forward(
-                        call, path, needsRegions(router, call), () -> router.route(call, path));
+        Supplier<CompletionStage<HttpReply>> onLeader =
+                () ->
+                        proxy.forward(
+                                call,
+                                path,
+                                needsRegions(router, call),
+                                () -> router.route(call, path));
+        CompletionStage<HttpReply> first =
+                wanted.isPresent() || isServedLocally(router, call, path)
+                        ? router.route(call, path)
+                        : onLeader.get();
+        return first.thenCompose(
+                reply ->
+                        reply.attachment().equals(HANDED_OVER.attachment())
+                                ? onLeader.get()
+                                : V2Api.done(reply));
     }
 
     private static boolean needsRegions(Router router, HttpCall call) {

@@ -87,7 +87,7 @@ public final class ClusterBootstrap implements LeaderService {
         return running;
     }
 
-    /** Returns the bootstrap time in Unix nanoseconds, or 0 if the cluster is not running. */
+    /** Returns the bootstrap time in Unix nanoseconds, or 0 unless this leader has read it. */
     public long bootstrapTimeNanos() {
         return bootstrapTimeNanos;
     }
@@ -143,6 +143,7 @@ public final class ClusterBootstrap implements LeaderService {
 
     private void run(LeaderTerm mine, long sinceNanos, Consumer<String> done) {
         starting = true;
+        bootstrapTimeNanos = sinceNanos;
         body.startTerm(
                 mine,
                 failure -> {
@@ -150,7 +151,6 @@ public final class ClusterBootstrap implements LeaderService {
                         return;
                     }
                     if (failure == null) {
-                        bootstrapTimeNanos = sinceNanos;
                         running = true;
                     }
                     done.accept(failure);

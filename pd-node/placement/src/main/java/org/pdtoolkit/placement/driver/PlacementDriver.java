@@ -14,6 +14,7 @@ import org.pdtoolkit.kv.OpResult;
 import org.pdtoolkit.kv.ReplicatedKv;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.MemberChanges;
 import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.placement.AllocatorPeers;
 import org.pdtoolkit.placement.EventSink;
@@ -55,7 +56,14 @@ import org.pdtoolkit.schedule.cluster.PeerIds;
  * leader.
  */
 public final class PlacementDriver
-        implements PdLeadership, PdTimestamps, PdDatacentres, PdIds, PdCluster, PdKv, PdRestore {
+        implements PdLeadership,
+                PdTimestamps,
+                PdDatacentres,
+                PdIds,
+                PdCluster,
+                PdKv,
+                PdRestore,
+                MemberChanges.Handover {
     /** The time that clients get to notice a new leader. */
     private static final long LEADER_CHANGE_NANOS = 30_000_000_000L;
 
@@ -177,21 +185,22 @@ public final class PlacementDriver
         }
     }
 
-    /**
-     * Steps down, revokes the lease and stops. The future completes when the driver has stopped.
-     */
+    /** Hands over the leadership and stops. The future completes when the driver has stopped. */
     public CompletableFuture<Void> stop() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        owner.execute(
+        Runnable end =
                 () -> {
                     stopped = true;
                     identity.stop();
+                    confirmation.poll();
+                    done.complete(null);
+                };
+        owner.execute(
+                () -> {
                     if (services == null) {
-                        done.complete(null);
+                        end.run();
                     } else {
-                        services.stop();
-                        confirmation.poll();
-                        services.history.afterStopNote(() -> done.complete(null));
+                        CompletableFuture<Void> unused = services.stop().thenRun(end);
                     }
                 });
         return done;
@@ -373,7 +382,7 @@ public final class PlacementDriver
             return CompletableFuture.completedFuture(allocateTimestamps(count));
         } catch (PlacementException refused) {
             return refused.error() == PlacementError.TSO_SHARED
-                    ? whileServing(current -> current.allocators.allocateGlobal(count))
+                    ? whileLeading(current -> current.allocators.allocateGlobal(count))
                     : CompletableFuture.failedFuture(refused);
         }
     }
@@ -427,7 +436,7 @@ public final class PlacementDriver
 
     @Override
     public CompletableFuture<Registration> registerAllocator(String datacentre) {
-        return whileServing(current -> current.allocators.register(datacentre));
+        return whileLeading(current -> current.allocators.register(datacentre));
     }
 
     @Override
@@ -437,8 +446,7 @@ public final class PlacementDriver
 
     @Override
     public CompletableFuture<Long> allocateIds(int count) {
-        return onOwner(
-                current -> confirmation.run(timestampTerm, () -> current.ids.allocate(count)));
+        return whileLeading(current -> current.ids.allocate(count));
     }
 
     @Override
@@ -498,13 +506,13 @@ public final class PlacementDriver
                                 .map(
                                         member ->
                                                 current.priorities.set(
-                                                        current.promoted(), member.id(), priority))
+                                                        current.served(), member.id(), priority))
                                 .orElseGet(() -> memberNotFound(memberName)));
     }
 
     @Override
     public CompletableFuture<Void> deleteLeaderPriority(long memberId) {
-        return whileServing(current -> current.priorities.delete(current.promoted(), memberId));
+        return whileServing(current -> current.priorities.delete(current.served(), memberId));
     }
 
     @Override
@@ -521,7 +529,7 @@ public final class PlacementDriver
                     if (target.get().id() == consensus.memberId()) {
                         return CompletableFuture.completedFuture(null);
                     }
-                    return current.transfers.transferTo(target.get().id(), "transfer requested");
+                    return current.handover.transferTo(target.get().id(), "transfer requested");
                 });
     }
 
@@ -535,8 +543,18 @@ public final class PlacementDriver
                     if (consensus.members().size() == 1) {
                         return CompletableFuture.completedFuture(null);
                     }
-                    return current.transfers.resign();
+                    return current.handover.resign();
                 });
+    }
+
+    @Override
+    public CompletableFuture<Void> moveTo(Member target) {
+        return onOwner(current -> current.handover.moveTo(target));
+    }
+
+    @Override
+    public CompletableFuture<Void> beforeRemoval() {
+        return onOwner(current -> current.handover.beforeRemoval());
     }
 
     @Override
@@ -581,6 +599,12 @@ public final class PlacementDriver
     private <T> CompletableFuture<T> whileServing(
             Function<Services, CompletableFuture<T>> request) {
         return onOwner(current -> confirmation.run(servingTerm, () -> request.apply(current)));
+    }
+
+    /** Like {@link #whileServing}, for a request that needs no region. */
+    private <T> CompletableFuture<T> whileLeading(
+            Function<Services, CompletableFuture<T>> request) {
+        return onOwner(current -> confirmation.run(timestampTerm, () -> request.apply(current)));
     }
 
     /** Runs {@code request} on the "cluster" thread and forwards its result. */

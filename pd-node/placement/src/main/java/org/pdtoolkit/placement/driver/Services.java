@@ -2,6 +2,7 @@ package org.pdtoolkit.placement.driver;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.placement.AllocatorPeers;
@@ -21,8 +22,7 @@ import org.pdtoolkit.placement.election.LeaderService;
 import org.pdtoolkit.placement.election.LeaderTerm;
 import org.pdtoolkit.placement.election.Leadership;
 import org.pdtoolkit.placement.election.OwnerThreadKv;
-import org.pdtoolkit.placement.election.PlannedTransfers;
-import org.pdtoolkit.placement.election.ServingGate;
+import org.pdtoolkit.placement.election.PlannedHandover;
 import org.pdtoolkit.placement.id.IdAllocator;
 import org.pdtoolkit.placement.id.IdPool;
 import org.pdtoolkit.placement.keys.KeyPath;
@@ -43,7 +43,7 @@ final class Services {
     final long clusterId;
     final LeaderElection election;
     final LeaderPriorities priorities;
-    final PlannedTransfers transfers;
+    final PlannedHandover handover;
     final ClusterBootstrap cluster;
     final MemberRecords records;
     final IdAllocator ids;
@@ -54,11 +54,8 @@ final class Services {
     private final ClusterTime clusterTime;
     final TimestampWindow timestamps;
 
-    /**
-     * This member's current period as PD leader, once all leader services are ready; otherwise
-     * null.
-     */
-    private LeaderTerm promoted;
+    /** The period in which this member serves as PD leader, also while it loads; or null. */
+    private LeaderTerm served;
 
     Services(
             long clusterId,
@@ -104,7 +101,7 @@ final class Services {
                         peers,
                         timestamps,
                         this::leaderId,
-                        () -> promoted != null && fence.holds(promoted));
+                        () -> served != null && fence.holds(served));
         cluster = new ClusterBootstrap(kv, time, keys, events, scheduling, this::resign);
         ids = new IdAllocator(kv, keys.allocId(), idPool, events, this::resign);
         records = new MemberRecords(kv, time, keys, consensus.memberId(), config, events);
@@ -124,36 +121,19 @@ final class Services {
                                 config.leaseSeconds()),
                         keys,
                         duties,
-                        promotion(fence, publish),
+                        (term, hasRegions) -> publish.accept(serve(term, fence, hasRegions)),
                         config,
                         history);
-        transfers = new PlannedTransfers(consensus, time, election, writes);
+        handover = new PlannedHandover(kv, consensus, time, election, history, writes);
         priorities =
-                new LeaderPriorities(kv, consensus, time, keys, transfers, history, config, events);
+                new LeaderPriorities(kv, consensus, time, keys, handover, history, config, events);
     }
 
-    private ServingGate promotion(LeaderFence fence, Consumer<ServingTerm> publish) {
-        return new ServingGate() {
-            @Override
-            public void open(LeaderTerm term) {
-                promoted = term;
-                publish.accept(
-                        new ServingTerm(term, timestamps.oracle(), allocators.global, fence, true));
-            }
-
-            @Override
-            public void openWithoutRegions(LeaderTerm term) {
-                publish.accept(
-                        new ServingTerm(
-                                term, timestamps.oracle(), allocators.global, fence, false));
-            }
-
-            @Override
-            public void close() {
-                publish.accept(null);
-                promoted = null;
-            }
-        };
+    private ServingTerm serve(LeaderTerm term, LeaderFence fence, boolean hasRegions) {
+        served = term;
+        return term == null
+                ? null
+                : new ServingTerm(term, timestamps.oracle(), allocators.global, fence, hasRegions);
     }
 
     private void resign(LeaderTerm term, StepDownReason reason) {
@@ -164,8 +144,8 @@ final class Services {
         return election.knownLeaderId();
     }
 
-    LeaderTerm promoted() {
-        return promoted;
+    LeaderTerm served() {
+        return served;
     }
 
     void start() {
@@ -185,12 +165,16 @@ final class Services {
             election.successors().onBootstrapped();
         }
         priorities.tick();
-        transfers.tick();
+        handover.tick();
     }
 
-    void stop() {
-        transfers.stop();
+    /** Hands over the leadership, and then stops. */
+    CompletableFuture<Void> stop() {
         allocators.local.stop();
+        return handover.stop().thenRun(this::stopNow);
+    }
+
+    private void stopNow() {
         election.stop();
         records.stop();
         clusterTime.stop();

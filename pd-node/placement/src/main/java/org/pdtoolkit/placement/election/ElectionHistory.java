@@ -19,7 +19,6 @@ import org.pdtoolkit.placement.PdLeadership.Election;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.PlacementException;
-import org.pdtoolkit.placement.StepDownReason;
 import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.Voting;
 import org.pdtoolkit.placement.keys.KeyPath;
@@ -30,7 +29,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
  *
  * <p>Observes and forwards the events of {@link LeaderElection}. A new leader writes its record
  * after it starts serving, so clients do not wait for the write. After a leader transfer, the
- * record includes the reason stored by {@link LeaderElection#transferTo}.
+ * record includes the reason stored by {@link PlannedHandover}.
  *
  * <p>Not thread-safe; use only on the "cluster" thread.
  */
@@ -38,13 +37,15 @@ public final class ElectionHistory implements EventSink {
     static final int KEPT_MAX = 50;
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
-    static final char SEPARATOR = '\t';
+    private static final char SEPARATOR = '\t';
     private static final int FIELDS = 8;
     static final String STOPPED = "stopped";
     static final String HANDED_OVER = "handed over: ";
 
-    /** The cause of a transfer that left no note: etcd's MoveLeader, or a removal. */
-    static final String MOVED = HANDED_OVER + "Raft leader transfer";
+    /** The reason of etcd's MoveLeader, and of a transfer that left no note. */
+    static final String MOVE_REASON = "Raft leader transfer";
+
+    static final String MOVED = HANDED_OVER + MOVE_REASON;
 
     private static final String GONE = "gone";
 
@@ -67,9 +68,6 @@ public final class ElectionHistory implements EventSink {
     private long wonNanos;
     private long recordedTerm;
 
-    /** Completes when the write of {@link #announceStop} has ended. */
-    private CompletableFuture<Void> stopNote = CompletableFuture.completedFuture(null);
-
     public ElectionHistory(
             OwnerThreadKv kv, Consensus consensus, TimeSource time, KeyPath keys, EventSink next) {
         this.kv = kv;
@@ -91,9 +89,7 @@ public final class ElectionHistory implements EventSink {
             onLeaderLost(stale.memberId(), GONE);
         } else if (event instanceof PlacementEvent.SteppedDown ended) {
             onLeaderLost(consensus.memberId(), ended.reason().text());
-            if (ended.reason() == StepDownReason.STOPPING) {
-                announceStop();
-            }
+
         } else if (event instanceof PlacementEvent.CampaignWon) {
             wonNanos = time.monotonicNanos();
         } else if (event instanceof PlacementEvent.LeaderElected elected) {
@@ -101,20 +97,18 @@ public final class ElectionHistory implements EventSink {
         }
     }
 
-    /**
-     * Stores a note for the next leader, which otherwise cannot distinguish a shutdown from a
-     * crash. The shutdown waits for the write before it transfers the Raft leadership. If it fails,
-     * the cause is "gone".
-     */
-    private void announceStop() {
-        Bytes note = Bytes.utf8(STOPPED + SEPARATOR + name(consensus.memberId()));
-        CompletableFuture<Void> written = new CompletableFuture<>();
-        stopNote = written;
-        kv.txn(
-                List.of(),
-                List.of(Op.Put.of(keys.leaderTransfer(), note)),
-                List.of(),
-                (result, error) -> written.complete(null));
+    /** Returns the write from which the next leader learns that this one has not crashed. */
+    Op.Put stopNote() {
+        return note(keys, STOPPED, name(consensus.memberId()));
+    }
+
+    /** Returns the write from which the target of a transfer learns its reason. */
+    Op.Put transferNote(long target, String reason) {
+        return note(keys, Long.toUnsignedString(target), reason);
+    }
+
+    private static Op.Put note(KeyPath keys, String subject, String text) {
+        return Op.Put.of(keys.leaderTransfer(), Bytes.utf8(subject + SEPARATOR + text));
     }
 
     /**
@@ -122,16 +116,7 @@ public final class ElectionHistory implements EventSink {
      */
     public static Op.Put stuckNote(KeyPath keys, long heir, String thread, long stalledMillis) {
         String reason = STUCK + thread + ", for " + stalledMillis / 1_000 + " s";
-        return Op.Put.of(
-                keys.leaderTransfer(),
-                Bytes.utf8(Long.toUnsignedString(heir) + SEPARATOR + reason));
-    }
-
-    /**
-     * Runs a task once the note of a shutdown is stored or has failed; at once if there is none.
-     */
-    public void afterStopNote(Runnable task) {
-        CompletableFuture<Void> unused = stopNote.thenRun(task);
+        return note(keys, Long.toUnsignedString(heir), reason);
     }
 
     /**

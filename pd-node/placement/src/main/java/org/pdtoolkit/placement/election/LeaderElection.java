@@ -4,9 +4,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.KvException;
@@ -17,9 +16,7 @@ import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.EventSink;
 import org.pdtoolkit.placement.PlacementConfig;
-import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementEvent;
-import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.StepDownReason;
 import org.pdtoolkit.placement.TimeSource;
 import org.pdtoolkit.placement.keys.KeyPath;
@@ -49,21 +46,27 @@ public final class LeaderElection {
 
     private static final int PAUSE_DOUBLINGS_MAX = 6;
 
+    /** A load that ends sooner is not worth a second election, or a half-open leader. */
+    private static final long SHORT_LOAD_NANOS = 1_000 * NANOS_PER_MILLI;
+
+    /** The time in which the voters report whether they have the regions. */
+    private static final long REPORT_NANOS = 200 * NANOS_PER_MILLI;
+
     private final OwnerThreadKv kv;
     private final Consensus consensus;
     private final TimeSource time;
     private final LeaderFence fence;
     private final Leadership leadership;
     private final List<LeaderService> duties;
-    private final ServingGate promotion;
+    private final BiConsumer<LeaderTerm, Boolean> publish;
     private final LeaderCampaign campaign;
     private final EventSink events;
     private final CampaignThrottle throttle = new CampaignThrottle();
     private final Bytes leaderKey;
-    private final Bytes handOverKey;
+
     private final KeyWatch watch;
     private final Successors successors;
-    private final LoadingLeader loading;
+
     private final Deque<LeaderService> entered = new ArrayDeque<>();
 
     private ElectionState state = ElectionState.STOPPED;
@@ -94,8 +97,11 @@ public final class LeaderElection {
     /** This member's period as PD leader; non-null only while ENTERING or LEADING. */
     private LeaderTerm term;
 
-    /** Whether this leader is persisting the reason for a leader transfer. */
-    private boolean savingTransferReason;
+    private BiConsumer<Member, String> unfit = (target, reason) -> {};
+    private long startNanos;
+
+    /** A process loads only once. A second handover could keep all members from serving. */
+    private boolean handedOverWhileLoading;
 
     /** Number of leader services that are still starting after this member's election. */
     private int unready;
@@ -109,6 +115,10 @@ public final class LeaderElection {
     /** Id of the known PD leader, or 0. Written only by the "cluster" thread. */
     private volatile long knownLeaderId;
 
+    /**
+     * @param publish receives the term in which clients are served, or null when serving ends, and
+     *     whether the regions are loaded
+     */
     public LeaderElection(
             OwnerThreadKv kv,
             Consensus consensus,
@@ -116,7 +126,7 @@ public final class LeaderElection {
             Leadership leadership,
             KeyPath keys,
             List<LeaderService> duties,
-            ServingGate promotion,
+            BiConsumer<LeaderTerm, Boolean> publish,
             PlacementConfig config,
             EventSink events) {
         this.kv = kv;
@@ -125,12 +135,11 @@ public final class LeaderElection {
         this.fence = new LeaderFence(consensus, time);
         this.leadership = leadership;
         this.leaderKey = keys.leader();
-        this.handOverKey = keys.leaderTransfer();
+
         this.watch = new KeyWatch(kv, leaderKey, this::keyChanged, revision -> watchCompacted());
         this.successors = new Successors(consensus);
         this.duties = List.copyOf(duties);
-        this.promotion = promotion;
-        this.loading = new LoadingLeader(successors, promotion);
+        this.publish = publish;
         this.campaign =
                 new LeaderCampaign(
                         kv, consensus, leadership, leaderKey, this.duties, config, events);
@@ -141,14 +150,14 @@ public final class LeaderElection {
         return successors;
     }
 
-    /** Returns the known PD leader's id, or 0. Returns this member's id only once initialized. */
+    /** Returns the known PD leader's id, or 0. Returns this member's id only once it serves. */
     public long knownLeaderId() {
         return knownLeaderId;
     }
 
     public void start() {
         if (state == ElectionState.STOPPED) {
-            loading.onStart(time.monotonicNanos());
+            startNanos = time.monotonicNanos();
             findLeader();
         }
     }
@@ -156,7 +165,7 @@ public final class LeaderElection {
     /** Steps down, revokes the lease and stops the loop. */
     public void stop() {
         if (term != null) {
-            prepareHandover(error -> {});
+
             stepDown(StepDownReason.STOPPING);
         }
         attempt++;
@@ -488,7 +497,7 @@ public final class LeaderElection {
     private void promote(LeaderTerm mine) {
         moveTo(ElectionState.LEADING);
         failedPromotions = 0;
-        promotion.open(mine);
+        publish.accept(mine, true);
         knownLeaderId = consensus.memberId();
         long tookMillis = (time.monotonicNanos() - campaignStartNanos) / NANOS_PER_MILLI;
         events.accept(new PlacementEvent.LeaderElected(mine.lease(), mine.revision(), tookMillis));
@@ -509,14 +518,34 @@ public final class LeaderElection {
             if (state == ElectionState.ENTERING
                     && unready == 1
                     && duties.stream().anyMatch(LeaderService::isLoadingRegions)) {
-                loading.tick(term, campaignStartNanos, now).ifPresent(this::handOverWhileLoading);
+                loadingTick(now);
             }
         }
     }
 
-    private void handOverWhileLoading(Member ready) {
-        // Ignore the future: a failed transfer is already reported as an event.
-        CompletableFuture<Void> unused = transferTo(ready.id(), LoadingLeader.REASON);
+    /**
+     * Hands over to a member that is ready while only this member's regions are missing, which
+     * takes minutes with millions of them. If there is none, serves the calls that need no region
+     * (ADR 0006).
+     */
+    private void loadingTick(long now) {
+        if (knownLeaderId != 0
+                || now - startNanos < SHORT_LOAD_NANOS
+                || now - campaignStartNanos < REPORT_NANOS) {
+            return;
+        }
+        successors.onBootstrapped();
+        Optional<Member> ready =
+                successors.ranking().stream()
+                        .filter(member -> successors.obstacleOf(member) == Successors.Obstacle.NONE)
+                        .findFirst();
+        if (ready.isPresent() && !handedOverWhileLoading) {
+            handedOverWhileLoading = true;
+            unfit.accept(ready.get(), "the leader is still loading its regions");
+        } else {
+            publish.accept(term, false);
+            knownLeaderId = consensus.memberId();
+        }
     }
 
     /** Steps down and resumes the election loop, unless leadership {@code of} already ended. */
@@ -542,7 +571,7 @@ public final class LeaderElection {
     private void stepDown(StepDownReason reason) {
         attempt++;
         LeaderTerm ended = term;
-        promotion.close();
+        publish.accept(null, false);
         consensus.retainLease(0);
         if (reason == StepDownReason.HAND_OVER) {
             // Let the next leader delete the leader key: a write now would delay the transfer.
@@ -559,122 +588,52 @@ public final class LeaderElection {
         events.accept(new PlacementEvent.SteppedDown(reason));
     }
 
-    // --- leader transfer
-
-    /**
-     * Transfers Raft leadership, and with it PD leadership, to {@code target}. This member
-     * campaigns again if the transfer fails. Fails with NOT_LEADER if this member is not Raft
-     * leader or a transfer is in progress, and with STORE if the transfer does not happen.
-     */
-    public CompletableFuture<Void> transferTo(long target, String reason) {
-        CompletableFuture<Void> handedOver = new CompletableFuture<>();
-        if (!canTransfer()) {
-            rejectTransfer(handedOver);
-            return handedOver;
-        }
-        String text = Long.toUnsignedString(target) + ElectionHistory.SEPARATOR + reason;
-        List<Op> note = List.of(Op.Put.of(handOverKey, Bytes.utf8(text)));
-        if (term == null || state != ElectionState.LEADING) {
-            kv.txn(List.of(), note, List.of(), (result, error) -> {});
-            startTransfer(target, reason, handedOver);
-            return handedOver;
-        }
-        // Keep serving until the transfer reason is committed, so that the next leader can read it.
-        savingTransferReason = true;
-        LeaderTerm ending = term;
-        Runnable transfer =
-                () -> {
-                    savingTransferReason = false;
-                    if (canTransfer()) {
-                        startTransfer(target, reason, handedOver);
-                    } else {
-                        resign(ending, StepDownReason.RAFT_LEADERSHIP_LOST);
-                        rejectTransfer(handedOver);
-                    }
-                };
-        // In this order, the append of the reason carries the commit of the services' writes. A
-        // target that had not applied them would fail its first campaign, and need another write.
-        prepareHandover(
-                error -> {
-                    if (error == null) {
-                        kv.txn(ending, List.of(), note, List.of(), (r, e) -> transfer.run());
-                    } else {
-                        transfer.run();
-                    }
-                });
-        return handedOver;
+    private void transferToAny(String reason) {
+        pause();
+        successors.ranking().stream().findFirst().ifPresent(best -> unfit.accept(best, reason));
     }
 
-    /** Commits the services' last writes, and passes null or the error to {@code then}. */
-    private void prepareHandover(Consumer<KvException> then) {
-        List<Op> writes = new ArrayList<>();
-        entered.forEach(service -> writes.addAll(service.prepareHandover()));
-        if (writes.isEmpty()) {
-            then.accept(null);
-        } else {
-            kv.txn(term, List.of(), writes, List.of(), (result, error) -> then.accept(error));
-        }
+    // --- for PlannedHandover
+
+    /** Sets the listener that gets a successor and the reason when this member cannot serve. */
+    void onUnfit(BiConsumer<Member, String> listener) {
+        unfit = listener;
     }
 
-    private boolean canTransfer() {
+    /** Returns this member's period as PD leader, or null. */
+    LeaderTerm term() {
+        return term;
+    }
+
+    boolean mayTransfer() {
         return state != ElectionState.STOPPED
                 && state != ElectionState.HANDING_OVER
-                && !savingTransferReason
                 && consensus.leading();
     }
 
-    private static void rejectTransfer(CompletableFuture<Void> handedOver) {
-        handedOver.completeExceptionally(
-                new PlacementException(
-                        PlacementError.NOT_LEADER,
-                        "not leader, or a leader transfer is already in progress"));
+    /** Returns the services' last writes. The caller must then end the term. */
+    List<Op> prepareHandover() {
+        List<Op> writes = new ArrayList<>();
+        entered.forEach(service -> writes.addAll(service.prepareHandover()));
+        return writes;
     }
 
-    /** Stops serving, then starts the Raft leader transfer. */
-    private void startTransfer(long target, String reason, CompletableFuture<Void> handedOver) {
+    /** Stops serving and campaigning for a transfer. Returns the argument of {@link #resume}. */
+    long suspend() {
         if (term != null) {
             stepDown(StepDownReason.HAND_OVER);
         }
-        attempt++;
         moveTo(ElectionState.HANDING_OVER);
         knownLeaderId = 0;
-        events.accept(new PlacementEvent.TransferStarted(target, reason));
-        long mine = attempt;
-        kv.deliver(
-                consensus.transferLeader(target),
-                (none, error) -> onTransferDone(mine, target, error, handedOver));
+        return ++attempt;
     }
 
-    private void onTransferDone(
-            long mine, long target, KvException error, CompletableFuture<Void> handedOver) {
-        if (error != null) {
-            events.accept(new PlacementEvent.TransferFailed(target, error.getMessage()));
-        }
-        if (mine == attempt) {
-            if (error == null) {
-                findLeader();
-            } else {
-                pause();
-            }
-        }
-        if (error == null) {
-            handedOver.complete(null);
-        } else {
-            handedOver.completeExceptionally(
-                    new PlacementException(
-                            PlacementError.STORE,
-                            "failed to transfer leadership: " + error.getMessage(),
-                            error));
-        }
-    }
-
-    private void transferToAny(String reason) {
-        Member target = successors.ranking().stream().findFirst().orElse(null);
-        if (target == null || !canTransfer()) {
+    /** Continues the loop after a transfer, unless it has found the next leader meanwhile. */
+    void resume(long suspended, boolean transferred) {
+        if (suspended == attempt && transferred) {
+            findLeader();
+        } else if (suspended == attempt) {
             pause();
-        } else {
-            // Ignore the future: a failed transfer is already reported as an event.
-            var unused = transferTo(target.id(), reason);
         }
     }
 }

@@ -49,7 +49,7 @@ public final class LeaderPriorities {
     private final Consensus consensus;
     private final TimeSource time;
     private final KeyPath keys;
-    private final PlannedTransfers transfers;
+    private final PlannedHandover handover;
     private final ElectionHistory history;
     private final Successors successors;
     private final EventSink events;
@@ -71,7 +71,7 @@ public final class LeaderPriorities {
             Consensus consensus,
             TimeSource time,
             KeyPath keys,
-            PlannedTransfers transfers,
+            PlannedHandover handover,
             ElectionHistory history,
             PlacementConfig config,
             EventSink events) {
@@ -79,8 +79,8 @@ public final class LeaderPriorities {
         this.consensus = consensus;
         this.time = time;
         this.keys = keys;
-        this.successors = transfers.successors();
-        this.transfers = transfers;
+        this.successors = handover.successors();
+        this.handover = handover;
         this.history = history;
         this.events = events;
         this.checkNanos = config.leaderPriorityCheckMillis() * NANOS_PER_MILLI;
@@ -106,7 +106,7 @@ public final class LeaderPriorities {
             withElections(
                     elections -> {
                         checking = false;
-                        if (elections.isPresent() && consensus.leading() && !transfers.isBusy()) {
+                        if (elections.isPresent() && consensus.leading() && !handover.isBusy()) {
                             transferToBest(elections.get(), previous);
                         }
                     });
@@ -219,8 +219,7 @@ public final class LeaderPriorities {
                 "leader priority " + successors.priorityOf(best.id()) + " is higher than " + own;
         // Ignore the derived future: a failed transfer is already reported as an event.
         CompletableFuture<Void> unused =
-                transfers
-                        .transferTo(best.id(), reason)
+                handover.transferTo(best.id(), reason)
                         .whenComplete(
                                 (none, failure) -> {
                                     if (failure != null) {

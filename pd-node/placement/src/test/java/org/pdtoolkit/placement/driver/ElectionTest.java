@@ -346,8 +346,9 @@ class ElectionTest {
     }
 
     @Test
-    void aStoppedDriverGivesItsKeyBack() {
-        SimCluster cluster = SimCluster.serving();
+    void aStoppedDriverWithoutASuccessorGivesItsKeyBack() {
+        SimCluster cluster = new SimCluster(1, 1);
+        cluster.await(cluster.node(1)::serving);
         cluster.run(SECOND);
         assertNotNull(cluster.leaderPair());
         var done = cluster.node(1).driver().stop();

@@ -195,9 +195,8 @@ class RunningClusterTest {
         CompletableFuture<String> written = put(leader, 2, "a");
         CompletableFuture<String> waiting = put(leader, 3, "b");
         cluster.run(MILLI);
-        var stopped = leader.driver().stop();
+        leader.view.stepDown();
         assertEquals(PlacementError.NOT_LEADER_ANYMORE, failure(waiting));
-        join(stopped);
         cluster.await(written::isDone);
     }
 

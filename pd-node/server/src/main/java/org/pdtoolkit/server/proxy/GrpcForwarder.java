@@ -1,10 +1,7 @@
 package org.pdtoolkit.server.proxy;
 
 import io.grpc.Attributes;
-import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -15,7 +12,6 @@ import org.pdtoolkit.net.member.MemberConnection;
 import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.port.ForwardedCall;
-import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.RawBytesMarshaller;
 import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.wire.ErrorCatalogue;
@@ -111,18 +107,11 @@ final class GrpcForwarder extends HandlerRegistry {
             call.close(ErrorCatalogue.PROXY_NO_ENDPOINT.status(), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        CallOptions options = CallOptions.DEFAULT;
-        Deadline deadline = Context.current().getDeadline();
-        if (deadline != null) {
-            options = options.withDeadline(deadline);
-        }
-        ForwardedChain.of(call, headers).writeTo(headers);
         Channel upstream =
                 call.getAttributes()
                         .get(UPSTREAM)
                         .channel(endpoints.destination(endpoints.usableFirst()));
-        return ForwardedCall.start(
-                call, upstream.newCall(call.getMethodDescriptor(), options), headers);
+        return ForwardedCall.start(call, upstream, headers);
     }
 
     private static ServerCall.Listener<byte[]> refuse(ServerCall<byte[], byte[]> call) {

@@ -52,9 +52,11 @@ import org.pdtoolkit.wire.resource_manager.TokenBucketsRequest;
 final class FailoverClients implements AutoCloseable {
     enum Kind {
         TIMESTAMPS,
+        LOCAL_TIMESTAMPS,
         ROUTES,
         TOKENS,
         ETCD_WRITES,
+        GATEWAY,
         WATCHES,
         LEASES,
         HTTP,
@@ -64,6 +66,9 @@ final class FailoverClients implements AutoCloseable {
 
     /** The request timeout of PD's Go client. */
     static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /** The datacentre of all members. */
+    static final String ZONE = "dc-1";
 
     private static final ByteString KEY = ByteString.copyFromUtf8("/watched");
 
@@ -79,7 +84,7 @@ final class FailoverClients implements AutoCloseable {
     private final PdEndpoints pd;
     private final String proxy;
     private final RequestHeader header;
-    private final TestHttp http = TestHttp.plain();
+    private final TestHttp http;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<Kind, Loss> losses = new ConcurrentHashMap<>();
     private final Map<Kind, Integer> streaks = new ConcurrentHashMap<>();
@@ -88,7 +93,8 @@ final class FailoverClients implements AutoCloseable {
     private final Map<Channel, BlockingClientCall<WatchRequest, WatchResponse>> watches =
             new HashMap<>();
 
-    FailoverClients(PdEndpoints pd, String proxy) {
+    FailoverClients(PdEndpoints pd, String proxy, TestHttp http) {
+        this.http = http;
         this.pd = pd;
         this.proxy = proxy;
         header = RequestHeader.newBuilder().setClusterId(pd.clusterId()).build();
@@ -101,16 +107,19 @@ final class FailoverClients implements AutoCloseable {
      * Waits until each kind has succeeded several times with each member, and returns the losses.
      */
     Map<Kind, Loss> settle() {
+        await(Kind.values());
+        Map<Kind, Loss> found = new TreeMap<>(losses);
+        losses.clear();
+        return found;
+    }
+
+    /** Waits until these kinds have succeeded several times in a row. */
+    void await(Kind... kinds) {
         streaks.clear();
         Await.value(
                 "requests without failures",
                 () -> Map.copyOf(losses),
-                lost ->
-                        Stream.of(Kind.values())
-                                .allMatch(kind -> streaks.getOrDefault(kind, 0) >= 30));
-        Map<Kind, Loss> found = new TreeMap<>(losses);
-        losses.clear();
-        return found;
+                lost -> Stream.of(kinds).allMatch(kind -> streaks.getOrDefault(kind, 0) >= 30));
     }
 
     private void repeat(Kind kind) {
@@ -135,17 +144,8 @@ final class FailoverClients implements AutoCloseable {
 
     private void request(Kind kind, List<String> urls) throws Exception {
         switch (kind) {
-            case TIMESTAMPS ->
-                    assertEquals(
-                            1,
-                            call(
-                                            leader(urls),
-                                            PDGrpc.getTsoMethod(),
-                                            TsoRequest.newBuilder()
-                                                    .setHeader(header)
-                                                    .setCount(1)
-                                                    .build())
-                                    .getCount());
+            case TIMESTAMPS -> timestamp(leader(urls), "");
+            case LOCAL_TIMESTAMPS -> timestamp(allocator(urls), ZONE);
             case ROUTES ->
                     assertTrue(
                             call(
@@ -159,12 +159,31 @@ final class FailoverClients implements AutoCloseable {
                             ResourceManagerGrpc.getAcquireTokenBucketsMethod(),
                             TokenBucketsRequest.getDefaultInstance());
             case ETCD_WRITES -> put(connected(urls));
+            case GATEWAY ->
+                    assertTrue(
+                            urls.stream()
+                                    .anyMatch(
+                                            url ->
+                                                    serves(
+                                                            "POST",
+                                                            url + "/v3/kv/put",
+                                                            "{\"key\":\"Zw==\"}")));
             case WATCHES -> watch(urls);
             case LEASES -> renewLease(connected(urls));
             case HTTP -> assertTrue(urls.stream().anyMatch(this::listsStores));
             case PROXY_GRPC -> put(pd.channel(proxy));
             case PROXY_HTTP -> assertTrue(listsStores(proxy));
         }
+    }
+
+    private void timestamp(Channel allocator, String zone) {
+        TsoRequest request =
+                TsoRequest.newBuilder().setHeader(header).setCount(1).setDcLocation(zone).build();
+        assertEquals(1, call(allocator, PDGrpc.getTsoMethod(), request).getCount());
+    }
+
+    private Channel allocator(List<String> urls) {
+        return pd.channel(members(urls).getTsoAllocatorLeadersOrThrow(ZONE).getClientUrls(0));
     }
 
     private static <Q, A> A call(Channel channel, MethodDescriptor<Q, A> method, Q request) {
@@ -176,14 +195,15 @@ final class FailoverClients implements AutoCloseable {
     }
 
     private Channel leader(List<String> urls) {
-        return pd.channel(
-                urls.stream()
-                        .flatMap(url -> pd.members(url).stream())
-                        .filter(GetMembersResponse::hasLeader)
-                        .findFirst()
-                        .orElseThrow()
-                        .getLeader()
-                        .getClientUrls(0));
+        return pd.channel(members(urls).getLeader().getClientUrls(0));
+    }
+
+    private GetMembersResponse members(List<String> urls) {
+        return urls.stream()
+                .flatMap(url -> pd.members(url).stream())
+                .filter(GetMembersResponse::hasLeader)
+                .findFirst()
+                .orElseThrow();
     }
 
     private Channel connected(List<String> urls) {
@@ -242,18 +262,25 @@ final class FailoverClients implements AutoCloseable {
         }
     }
 
+    private boolean listsStores(String url) {
+        return serves("GET", url + "/pd/api/v1/stores", "");
+    }
+
     /**
      * PD's HTTP client waits 30 s for a response, and tries the next member after an error. A dead
      * member costs it no time, so a late error counts as a loss.
      */
-    private boolean listsStores(String url) {
+    private boolean serves(String method, String url, String body) {
         long begin = System.nanoTime();
         boolean served;
         try {
             served =
                     http.send(
-                                            TestHttp.request("GET", url + "/pd/api/v1/stores", "")
-                                                    .timeout(Duration.ofSeconds(30)))
+                                            TestHttp.request(method, url, body)
+                                                    .timeout(
+                                                            method.equals("GET")
+                                                                    ? Duration.ofSeconds(30)
+                                                                    : TIMEOUT))
                                     .statusCode()
                             == 200;
         } catch (UncheckedIOException e) {

@@ -141,7 +141,13 @@ class LoadingLeaderProcessTest {
                 PDGrpc.getStoreHeartbeatMethod(),
                 "stats { store_id: 1 }",
                 "message: \"the leader is loading");
-        assertResponds(pd, PDGrpc.getIsBootstrappedMethod(), "", "UNAVAILABLE: not leader");
+        assertResponds(pd, PDGrpc.getIsBootstrappedMethod(), "", "bootstrapped: true");
+        assertResponds(pd, PDGrpc.getGetExternalTimestampMethod(), "", "cluster_id");
+        assertResponds(pd, PDGrpc.getPutStoreMethod(), "", "UNAVAILABLE: not leader");
+        assertTrue(
+                TestHttp.plain().get(url + "/pd/api/v1/members").body().contains("leader_loading"));
+        Pdctl.Output wait = Pdctl.inProcess(Map.of("PD_ADDR", url), "wait ready --wait 1s");
+        assertTrue(wait.exitCode() != 0 && wait.err().contains("loading its regions"), wait.err());
     }
 
     /** Returns the responses of all GET routes that are declared to need no region. */
@@ -151,7 +157,11 @@ class LoadingLeaderProcessTest {
             if (route.method().equals("GET")
                     && route.rule().loading() == EndpointTable.Loading.SERVES) {
                 String path = route.path().replace("{id}", "0").replaceAll("\\{.*}", "DEFAULT");
-                responses.put(path, TestHttp.plain().outcome("GET", url + path, ""));
+                responses.put(
+                        path,
+                        TestHttp.plain()
+                                .outcome("GET", url + path, "")
+                                .replaceAll(",\\s*\"leader_loading\": true", ""));
             }
         }
         assertTrue(responses.get("/pd/api/v1/gc/safepoint").contains("\"br\""));

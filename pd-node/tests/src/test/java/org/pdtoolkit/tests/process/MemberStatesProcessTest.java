@@ -8,8 +8,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.kv.group.MemberState;
+import org.pdtoolkit.net.support.Certificates;
+import org.pdtoolkit.net.support.NotifyListener;
+import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.process.FailoverClients.Kind;
 import org.pdtoolkit.tests.process.FailoverClients.Loss;
 import org.pdtoolkit.tests.support.Await;
@@ -28,51 +37,84 @@ import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 
-/** Runs each kind of client through each {@link MemberState}. */
+/**
+ * Runs each kind of client through each {@link MemberState}, under mutual TLS, with local TSO and a
+ * watchdog.
+ */
 @Tag("release")
 class MemberStatesProcessTest {
+    private static final Duration WATCHDOG = Duration.ofSeconds(8);
+
     @TempDir private Path directory;
+    private final Map<NodeProcess, NotifyListener> systemd = new HashMap<>();
+    private TlsFiles tls;
+    private TestHttp http;
+    private PdEndpoints pd;
     private LocalCluster cluster;
     private NodeProcess proxy;
     private FailoverClients clients;
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
+        Certificates certificates = Certificates.issue();
+        tls = certificates.files(directory, true);
+        http = TestHttp.tls(certificates.clientContext());
+        cluster =
+                new LocalCluster(
+                        List.of("file", "h2", "file"),
+                        directory,
+                        List.of("--enable-local-tso=true", "--zone=" + FailoverClients.ZONE),
+                        name -> List.of(),
+                        Optional.of(tls));
+        for (NodeProcess node : cluster.nodes()) {
+            NotifyListener listener =
+                    new NotifyListener(directory.resolve(node.name() + ".notify").toString());
+            systemd.put(node, listener);
+            node.with(
+                    Map.of(
+                            "NOTIFY_SOCKET",
+                            listener.address(),
+                            "WATCHDOG_USEC",
+                            Long.toString(WATCHDOG.toNanos() / 1_000)));
+        }
         cluster.start();
-        cluster.awaitAll(Await.LIMIT);
-        PdEndpoints pd = cluster.endpoints();
+        pd = new PdEndpoints(cluster.clientUrls(), Optional.of(tls));
         LoadingLeaderProcessTest.bootstrap(pd);
         cluster.nodes().forEach(node -> HeldRegions.awaitFiles(data(node)));
-        String url = "http://127.0.0.1:" + Ports.free(1);
-        proxy =
-                new NodeProcess(
-                        "proxy",
-                        List.of(
-                                "--proxy=on",
-                                "--data-dir=" + directory.resolve("proxy"),
-                                "--client-urls=" + url,
-                                "--endpoints=" + String.join(",", pd.urls())),
-                        directory.resolve("proxy.log"));
+        String url = "https://127.0.0.1:" + Ports.free(1);
+        List<String> flags = new ArrayList<>(LocalCluster.flags(tls));
+        flags.addAll(
+                List.of(
+                        "--proxy=on",
+                        "--data-dir=" + directory.resolve("proxy"),
+                        "--client-urls=" + url,
+                        "--endpoints=" + String.join(",", pd.urls())));
+        proxy = new NodeProcess("proxy", flags, directory.resolve("proxy.log"));
         proxy.start();
-        clients = new FailoverClients(pd, url);
+        clients = new FailoverClients(pd, url, http);
         awaitServing();
     }
 
     @AfterEach
     void stop() throws Exception {
-        for (AutoCloseable part : new AutoCloseable[] {clients, proxy, cluster}) {
+        for (AutoCloseable part : new AutoCloseable[] {clients, proxy, pd, cluster}) {
             if (part != null) {
                 part.close();
             }
         }
+        systemd.values().forEach(NotifyListener::close);
     }
 
     /** Starting and catching up cannot be held, so a restart passes through them. */
     @TestFactory
     Stream<DynamicTest> clientsLoseNoMoreThanWithAKilledLeader() {
-        leader().kill();
+        NodeProcess first = leader();
+        moveAllocatorTo(first);
+        first.kill();
         Map<Kind, Loss> killed = report("killed", clients.settle());
+        // A local allocator is replaced only when its lease has run out.
+        Duration localLimit =
+                killed.remove(Kind.LOCAL_TIMESTAMPS).duration().plus(FailoverClients.TIMEOUT);
         // A member needs up to a second to find its damage, and a request that is running may time
         // out.
         Duration limit =
@@ -82,14 +124,28 @@ class MemberStatesProcessTest {
                         .orElse(Duration.ZERO)
                         .plus(FailoverClients.TIMEOUT);
         return Stream.of(MemberState.values())
-                .map(state -> DynamicTest.dynamicTest(state.label(), () -> check(state, limit)));
+                .map(
+                        state ->
+                                DynamicTest.dynamicTest(
+                                        state.label(),
+                                        () ->
+                                                check(
+                                                        state,
+                                                        kind ->
+                                                                kind == Kind.LOCAL_TIMESTAMPS
+                                                                        ? localLimit
+                                                                        : limit)));
     }
 
-    private void check(MemberState state, Duration limit) throws IOException {
+    private void check(MemberState state, Function<Kind, Duration> limit) throws IOException {
         awaitServing();
-        Map<Kind, Loss> losses = report(state.label(), lossIn(state, leader()));
-        losses.values().removeIf(loss -> loss.duration().compareTo(limit) <= 0);
-        assertEquals(Map.of(), losses, "losses above " + limit);
+        Map<Kind, Loss> losses = report(state.label(), lossIn(state, moveAllocatorTo(leader())));
+        losses.entrySet()
+                .removeIf(
+                        loss ->
+                                loss.getValue().duration().compareTo(limit.apply(loss.getKey()))
+                                        <= 0);
+        assertEquals(Map.of(), losses, "losses above " + limit.apply(Kind.TIMESTAMPS));
     }
 
     private static Map<Kind, Loss> report(String state, Map<Kind, Loss> losses) {
@@ -109,18 +165,101 @@ class MemberStatesProcessTest {
             case LOADING -> {
                 node.kill();
                 clients.settle();
-                yield whileLoading(List.of(node), clients::settle);
+                yield whileLoading(
+                        List.of(node),
+                        () -> {
+                            awaitWatchdog(node);
+                            return clients.settle();
+                        });
             }
             case HANDING_OVER -> after("POST", api + "/leader/resign");
-            case DAMAGED -> whileMoved(List.of(node), clients::settle);
-            case REMOVED -> after("DELETE", api + "/members/name/" + node.name());
+            case STOPPING -> {
+                assertEquals(0, node.stop());
+                yield clients.settle();
+            }
+            case DAMAGED -> whileMoved(List.of(node), () -> whileDamaged(node));
+            case REMOVED -> whileStayingForTidb(node);
         };
+    }
+
+    /** Makes one member lose both of its roles, as the killed one does. */
+    private NodeProcess moveAllocatorTo(NodeProcess node) {
+        after(
+                "POST",
+                cluster.clientUrl(node.name())
+                        + "/pd/api/v1/tso/allocator/transfer/"
+                        + node.name()
+                        + "?dcLocation="
+                        + FailoverClients.ZONE);
+        return node;
+    }
+
+    private Map<Kind, Loss> whileDamaged(NodeProcess node) {
+        node.awaitOutput("refuses gRPC clients");
+        Pdctl.Output saved =
+                pdctl(
+                        cluster.clientUrl(node.name()),
+                        "snapshot save --allow-stale " + directory.resolve("rescued"));
+        assertEquals(0, saved.exitCode(), saved.err());
+        awaitWatchdog(node);
+        return clients.settle();
+    }
+
+    /** Replaces the other members by a new one, so that a TiDB knows only the one to remove. */
+    private Map<Kind, Loss> whileStayingForTidb(NodeProcess node) {
+        String url = cluster.clientUrl(node.name());
+        String api = url + "/pd/api/v1";
+        assertEquals(0, pdctl(url, "kv put /topology/tidb/127.0.0.1:4000/ttl 1 --yes").exitCode());
+        List<NodeProcess> others = cluster.nodes().stream().filter(other -> other != node).toList();
+        others.forEach(other -> after("DELETE", api + "/members/name/" + other.name()));
+        NodeProcess replaced = others.get(0);
+        assertEquals(11, replaced.await(Await.SECONDS));
+        // The clients know this URL, as clients with several addresses would.
+        List<String> flags = new ArrayList<>(LocalCluster.flags(tls));
+        flags.addAll(
+                List.of(
+                        "--name=new",
+                        "--data-dir=" + directory.resolve("new"),
+                        "--client-urls=" + cluster.clientUrl(replaced.name()),
+                        "--peer-urls=https://127.0.0.1:" + Ports.free(1),
+                        "--join=" + url,
+                        "--enable-local-tso=true",
+                        "--zone=" + FailoverClients.ZONE));
+        try (NodeProcess joined = new NodeProcess("new", flags, directory.resolve("new.log"))) {
+            joined.start();
+            Await.until(
+                    "the new voter",
+                    () -> http.get(api + "/admin/identity").body().contains("known_in_ms"));
+            clients.settle();
+            Map<Kind, Loss> losses =
+                    new TreeMap<>(after("DELETE", api + "/members/name/" + node.name()));
+            node.awaitOutput("until TiDB has read");
+            awaitWatchdog(node);
+            losses.putAll(clients.settle());
+            await(node, MemberState.REMOVED);
+            return losses;
+        }
+    }
+
+    /** Waits for signs of life that span more than the watchdog's timeout, at four in each. */
+    private void awaitWatchdog(NodeProcess node) {
+        NotifyListener listener = systemd.get(node);
+        listener.clear();
+        Await.value(
+                "signs of life of " + node.name(),
+                listener::received,
+                lines -> Collections.frequency(lines, "WATCHDOG=1") > 5);
+    }
+
+    private Pdctl.Output pdctl(String url, String line) {
+        return Pdctl.inProcess(
+                Map.of("PD_ADDR", url), line + " " + String.join(" ", LocalCluster.flags(tls)));
     }
 
     private Map<Kind, Loss> after(String method, String url) {
         Await.value(
                 url,
-                () -> TestHttp.plain().send(TestHttp.request(method, url, "")),
+                () -> http.send(TestHttp.request(method, url, "")),
                 response -> response.statusCode() == 200);
         return clients.settle();
     }
@@ -133,7 +272,7 @@ class MemberStatesProcessTest {
                         .setKey(ByteString.copyFromUtf8("/large"))
                         .setValue(ByteString.copyFrom(new byte[100_000]))
                         .build();
-        Channel channel = cluster.endpoints().channel(cluster.endpoints().awaitServingLeader());
+        Channel channel = pd.channel(pd.awaitServingLeader());
         for (int i = 0; i < missedWrites; i++) {
             KVGrpc.newBlockingStub(channel).put(put);
         }
@@ -150,7 +289,14 @@ class MemberStatesProcessTest {
         awaitServing();
 
         all.forEach(NodeProcess::kill);
-        assertEquals(500, whileLoading(all, () -> status(all.get(0), "/pd/api/v2/ready")));
+        assertEquals(
+                500,
+                whileLoading(
+                        all,
+                        () -> {
+                            clients.await(Kind.TIMESTAMPS, Kind.LOCAL_TIMESTAMPS, Kind.ETCD_WRITES);
+                            return status(all.get(0), "/pd/api/v2/ready");
+                        }));
         awaitServing();
 
         assertEquals(503, whileMoved(all, () -> status(all.get(0), "/health")));
@@ -190,21 +336,19 @@ class MemberStatesProcessTest {
         Await.value(
                 node.name() + " " + state,
                 () ->
-                        TestHttp.plain()
-                                .outcome(
-                                        "GET",
-                                        cluster.clientUrl(node.name())
-                                                + "/pd/api/v1/admin/identity",
-                                        ""),
+                        http.outcome(
+                                "GET",
+                                cluster.clientUrl(node.name()) + "/pd/api/v1/admin/identity",
+                                ""),
                 text -> text.contains("\"state\": \"" + state.label()));
     }
 
     private int status(NodeProcess node, String path) {
-        return TestHttp.plain().get(cluster.clientUrl(node.name()) + path).statusCode();
+        return http.get(cluster.clientUrl(node.name()) + path).statusCode();
     }
 
     private NodeProcess leader() {
-        return cluster.node(cluster.awaitLeader(Await.LIMIT));
+        return cluster.node(pd.awaitLeader(Await.LIMIT).getName());
     }
 
     private Path data(NodeProcess node) {

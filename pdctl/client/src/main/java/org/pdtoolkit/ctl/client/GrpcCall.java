@@ -49,16 +49,31 @@ public final class GrpcCall {
 
     private static final int SETTINGS_ENABLE_PUSH = 2;
     static final int SETTINGS_INITIAL_WINDOW_SIZE = 4;
+
+    /** pd-node's own setting, which must come first. Other servers ignore it (RFC 9113, 6.5.2). */
+    private static final int SETTINGS_ONE_CALL = 0xf0d1;
+
     private static final int WINDOW_BYTES = 8 << 20;
     static final int WINDOW_DEFAULT = 65_535;
     private static final int FRAME_BYTES_MAX = 1 << 14;
     private static final int PRIORITY_BYTES = 5;
 
     private final Connection connection;
+    private final boolean rescues;
     private ErrorDetails lastError = ErrorDetails.NONE;
 
     public GrpcCall(Connection connection) {
+        this(connection, false);
+    }
+
+    private GrpcCall(Connection connection, boolean rescues) {
         this.connection = connection;
+        this.rescues = rescues;
+    }
+
+    /** Returns a client that a damaged member serves even while it makes all others leave. */
+    public static GrpcCall rescuing(Connection connection) {
+        return new GrpcCall(connection, true);
     }
 
     /**
@@ -281,9 +296,13 @@ public final class GrpcCall {
         return bytes.toByteArray();
     }
 
-    private static byte[] settings() throws IOException {
+    private byte[] settings() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
+        if (rescues) {
+            out.writeShort(SETTINGS_ONE_CALL);
+            out.writeInt(1);
+        }
         out.writeShort(SETTINGS_ENABLE_PUSH);
         out.writeInt(0);
         out.writeShort(SETTINGS_INITIAL_WINDOW_SIZE);

@@ -130,6 +130,12 @@ public record MemberIdentity(
         return identity == null ? Members.read(client).clusterId() : parse(identity).clusterId();
     }
 
+    /** Reads the identity of the member at the client's address. pd-server and etcd have none. */
+    public static Optional<MemberIdentity> read(PdClient client) {
+        return Optional.ofNullable(client.jsonIfServed("get the identity", PATH))
+                .map(MemberIdentity::parse);
+    }
+
     static MemberIdentity parse(Object tree) {
         return new MemberIdentity(
                 Json.text(tree, "name"),

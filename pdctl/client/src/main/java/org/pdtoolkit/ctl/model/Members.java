@@ -15,7 +15,7 @@ import org.pdtoolkit.ctl.client.PdClient;
  *
  * @param clusterId the cluster id as an unsigned decimal
  * @param members the members in PD's order
- * @param leader the name of the PD leader; empty if there is none
+ * @param leader the name of the PD leader; empty if there is none, or it still loads its regions
  * @param etcdLeader the name of the Raft leader; empty if there is none
  */
 public record Members(String clusterId, List<Member> members, String leader, String etcdLeader) {
@@ -88,7 +88,9 @@ public record Members(String clusterId, List<Member> members, String leader, Str
         return new Members(
                 Json.text(Json.field(tree, "header"), "cluster_id"),
                 members,
-                Json.text(Json.field(tree, "leader"), "name"),
+                Json.field(tree, "leader_loading") == null
+                        ? Json.text(Json.field(tree, "leader"), "name")
+                        : "",
                 Json.text(Json.field(tree, "etcd_leader"), "name"));
     }
 

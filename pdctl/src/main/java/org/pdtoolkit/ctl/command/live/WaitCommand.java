@@ -101,16 +101,24 @@ public final class WaitCommand {
                     }
                     if (members.leader().isEmpty()
                             || !members.leader().equals(members.etcdLeader())) {
-                        return "there is no leader";
+                        return noLeader(members);
                     }
                     return members.leader().equals(name) ? "" : "the leader is " + members.leader();
                 });
     }
 
+    private static String noLeader(Members members) {
+        return members.leader().isEmpty() && !members.etcdLeader().isEmpty()
+                ? "there is no leader that serves everything; "
+                        + members.etcdLeader()
+                        + " may be loading its regions"
+                : "there is no leader";
+    }
+
     private static String whyNotReady(PdClient client, int expected, boolean caughtUp) {
         Members members = Members.read(client);
         if (members.leader().isEmpty()) {
-            return "there is no leader";
+            return noLeader(members);
         }
         if (members.names().size() < expected) {
             return members.names().size() + " of " + expected + " members have joined";

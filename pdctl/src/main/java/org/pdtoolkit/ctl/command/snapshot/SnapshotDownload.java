@@ -72,8 +72,8 @@ final class SnapshotDownload {
 
     private void receive(Connection connection, Endpoint source) {
         try {
-            new GrpcCall(connection)
-                    .stream(SnapshotCommand.SAVE, source, METHOD, new ProtoMessage(), this::append);
+            GrpcCall.rescuing(connection).stream(
+                    SnapshotCommand.SAVE, source, METHOD, new ProtoMessage(), this::append);
         } catch (CtlException e) {
             Cancellation.check();
             if (received == 0) {

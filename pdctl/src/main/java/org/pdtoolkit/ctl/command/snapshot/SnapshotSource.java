@@ -1,14 +1,18 @@
 package org.pdtoolkit.ctl.command.snapshot;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
+import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
+import org.pdtoolkit.ctl.model.MemberIdentity;
 
 /**
  * The member to take a snapshot from.
@@ -30,7 +34,10 @@ record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
      *     revision instead of failing
      */
     static SnapshotSource choose(Connection connection, boolean allowStale) {
-        GrpcCall grpc = new GrpcCall(connection);
+        if (allowStale && connection.endpoints().size() > 1) {
+            requireNoOtherCluster(connection);
+        }
+        GrpcCall grpc = GrpcCall.rescuing(connection);
         List<CtlException> failures = new ArrayList<>();
         SnapshotSource newest = null;
         for (Endpoint endpoint : connection.endpoints()) {
@@ -70,6 +77,37 @@ record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
                 "pass all members with -u; if the quorum is lost, "
                         + ALLOW_STALE
                         + " saves the newest data that they have");
+    }
+
+    /**
+     * Refuses to choose between a damaged member and another cluster, such as an empty one that the
+     * other members have formed. The user would take that cluster's snapshot for the rescued copy.
+     */
+    private static void requireNoOtherCluster(Connection connection) {
+        Set<String> histories = new HashSet<>();
+        Endpoint damaged = null;
+        for (Endpoint endpoint : connection.endpoints()) {
+            PdClient client = new PdClient(connection.withEndpoints(List.of(endpoint)));
+            MemberIdentity identity =
+                    Cancellation.orElse(() -> MemberIdentity.read(client).orElse(null), null);
+            if (identity != null) {
+                histories.add(identity.history().id());
+                damaged = identity.storageDamage().isEmpty() ? damaged : endpoint;
+            }
+        }
+        if (damaged != null && histories.size() > 1) {
+            throw new CtlException(
+                    ExitCode.FAILED,
+                    "cannot "
+                            + SnapshotCommand.SAVE
+                            + ": the given members hold the data of different"
+                            + " clusters, and the damaged member at "
+                            + damaged
+                            + " may have the only copy",
+                    "save that copy with -u "
+                            + damaged
+                            + ", then run 'pdctl recover' with all URLs");
+        }
     }
 
     /** Counts one key with a Range request, and returns the revision in the response header. */

@@ -1,69 +1,55 @@
 package org.pdtoolkit.pdapi.grpc.member;
 
-import io.grpc.Channel;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.Member;
-import org.pdtoolkit.pdapi.grpc.Forwarding;
 
 /**
  * Tracks the voters that a running TiDB may not know yet (ADR 0033). TiDB reads the member list
- * only periodically, and skips learners. If only such voters remain, a removed member passes on the
- * requests for the list until TiDB has asked.
+ * only periodically, and skips learners. If only such voters remain, a removed member stays until
+ * TiDB has asked.
  *
  * <p>Thread-safe. Only {@link #awaitClients} blocks.
  */
-public final class NewVoters implements ServerInterceptor {
+public final class NewVoters {
     public static final Duration TICK = Duration.ofMillis(250);
     private static final Logger LOG = LogManager.getLogger(NewVoters.class);
 
     /** TiDB's etcd clients read the list every 30 s, and its PD client every 60 s. */
     private static final long NEW_MILLIS = 65_000;
 
-    private static final Set<String> LIST_CALLS =
-            Set.of("etcdserverpb.Cluster/MemberList", "pdpb.PD/GetMembers");
-
     private final long self;
     private final Supplier<List<Member>> members;
     private final Supplier<CompletionStage<Boolean>> tidbCheck;
-    private final Function<List<String>, Channel> channels;
+
     private final LongSupplier clockMillis;
 
     /** The time from which each voter is known. Empty before the first tick. */
     private final Map<Long, Long> knownFrom = new HashMap<>();
 
     private volatile boolean tidbRuns;
-    private volatile boolean leaving;
 
     /**
      * @param tidbCheck finds out whether a TiDB is registered
-     * @param channels returns a channel to any member at one of the URLs
      */
     public NewVoters(
             long self,
             Supplier<List<Member>> members,
             Supplier<CompletionStage<Boolean>> tidbCheck,
-            Function<List<String>, Channel> channels,
             LongSupplier clockMillis) {
         this.self = self;
         this.members = members;
         this.tidbCheck = tidbCheck;
-        this.channels = channels;
+
         this.clockMillis = clockMillis;
     }
 
@@ -114,27 +100,15 @@ public final class NewVoters implements ServerInterceptor {
     }
 
     /** Delays the exit of a removed member while TiDB needs it, for at most 65 s. */
-    public void awaitClients(boolean removed) throws InterruptedException {
-        long millis = removed || leaving ? neededMillis() : 0;
+    public void awaitClients() throws InterruptedException {
+        long millis = neededMillis();
         if (millis > 0) {
-            leaving = true;
+
             LOG.info(
                     "waiting {} s before the exit, until TiDB has read the new member list;"
                             + " SIGKILL ends the wait",
                     (millis + 999) / 1_000);
             Thread.sleep(millis);
         }
-    }
-
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (leaving
-                && LIST_CALLS.contains(call.getMethodDescriptor().getFullMethodName())
-                && !Forwarding.isForwarded(headers)) {
-            List<String> urls = others().flatMap(voter -> voter.clientUrls().stream()).toList();
-            return Forwarding.forward(call, headers, channels.apply(urls));
-        }
-        return next.startCall(call, headers);
     }
 }

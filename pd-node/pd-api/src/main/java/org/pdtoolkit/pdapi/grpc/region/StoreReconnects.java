@@ -1,6 +1,5 @@
 package org.pdtoolkit.pdapi.grpc.region;
 
-import io.grpc.Channel;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
@@ -63,7 +61,7 @@ public final class StoreReconnects implements ServerInterceptor {
     private record Pending(Set<String> known, long untilTick) {}
 
     private final Consensus consensus;
-    private final Function<List<String>, Channel> members;
+
     private final BiConsumer<Set<SocketAddress>, Status> endTimestampStreams;
     private final List<Client> clients = new ArrayList<>();
     private final Map<SocketAddress, Pending> pending = new ConcurrentHashMap<>();
@@ -73,17 +71,13 @@ public final class StoreReconnects implements ServerInterceptor {
     private long changedTick;
     private volatile boolean leaving;
 
-    /**
-     * @param members returns a channel to any member at one of the URLs
-     */
     public StoreReconnects(
             HeartbeatStreams streams,
             Consensus consensus,
-            Function<List<String>, Channel> members,
             BiConsumer<Set<SocketAddress>, Status> endTimestampStreams) {
         this.endTimestampStreams = endTimestampStreams;
         this.consensus = consensus;
-        this.members = members;
+
         streams.openListener(this::onOpen);
     }
 
@@ -134,8 +128,7 @@ public final class StoreReconnects implements ServerInterceptor {
     }
 
     /**
-     * Delays this member's exit while stores depend on it for the member list, and meanwhile passes
-     * their requests for the list to the other members. Takes at most 12 s.
+     * Delays this member's exit while stores depend on it for the member list. Takes at most 12 s.
      *
      * @param removed whether the member never returns. Otherwise only the stores count that know no
      *     other member
@@ -167,12 +160,6 @@ public final class StoreReconnects implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (leaving
-                && isCallOf(call, PDGrpc.getGetMembersMethod())
-                && !Forwarding.isForwarded(headers)) {
-            return Forwarding.forward(call, headers, members.apply(List.copyOf(urls(false))));
-        }
-
         if (!pending.isEmpty()
                 && isCallOf(call, PDGrpc.getGetGCSafePointMethod())
                 && !Forwarding.isForwarded(headers)

@@ -48,7 +48,9 @@ public final class BootstrapCalls implements PdCalls {
     }
 
     private IsBootstrappedResponse isBootstrapped(IsBootstrappedRequest request) {
-        return IsBootstrappedResponse.newBuilder().setBootstrapped(cluster.bootstrapped()).build();
+        return IsBootstrappedResponse.newBuilder()
+                .setBootstrapped(cluster.bootstrappedWithoutRegions())
+                .build();
     }
 
     private CompletionStage<BootstrapResponse> bootstrap(BootstrapRequest request) {

@@ -67,7 +67,10 @@ public final class ClusterTimestampCalls implements PdCalls {
         CompletableFuture<Long> timestamp =
                 identity.bootstrapped()
                         ? timestamps.external()
-                        : CompletableFuture.completedFuture(0L);
+                        : CompletableFuture.completedFuture(
+                                identity.bootstrappedWithoutRegions()
+                                        ? timestamps.storedExternal()
+                                        : 0);
         return timestamp.thenApply(
                 value -> GetExternalTimestampResponse.newBuilder().setTimestamp(value).build());
     }

@@ -80,7 +80,8 @@ public final class MemberEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> members(HttpCall call, List<String> variables) {
         long clusterId = cluster.clusterId();
         List<Member> members = leadership.members();
-        Optional<Member> leader = leadership.leader();
+        Optional<Member> loading = leadership.loadingLeader();
+        Optional<Member> leader = loading.or(leadership::leader);
         Optional<Member> raftLeader = leadership.raftLeader();
         Map<Long, CompletableFuture<MemberDetails>> details = new LinkedHashMap<>();
         for (Member member : members) {
@@ -109,6 +110,10 @@ public final class MemberEndpoints implements HttpEndpoints {
                                                             "etcd_leader",
                                                             raftLeader,
                                                             details);
+                                                    if (loading.isPresent()) {
+                                                        json.writeBooleanField(
+                                                                "leader_loading", true);
+                                                    }
                                                     allocators(json);
                                                     json.writeEndObject();
                                                 }));
@@ -117,7 +122,8 @@ public final class MemberEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> leader(HttpCall call, List<String> variables) {
         return CompletableFuture.completedFuture(
                 leadership
-                        .leader()
+                        .loadingLeader()
+                        .or(leadership::leader)
                         .map(leader -> HttpResponses.json(json -> write(json, leader, NO_DETAILS)))
                         .orElseGet(() -> HttpResponses.error(ErrorCatalogue.LEADER_NIL)));
     }
@@ -208,12 +214,22 @@ public final class MemberEndpoints implements HttpEndpoints {
                 HttpResponses.error(ErrorCatalogue.BAD_MEMBER_ID, text, why));
     }
 
+    /** A leader hands over and leaves its own removal to its successor, if it has one. */
+    private CompletionStage<HttpReply> remove(long id, String shown) {
+        return changes.handOverBeforeRemoval(id)
+                .thenCompose(
+                        handedOver ->
+                                handedOver
+                                        ? CompletableFuture.completedFuture(PdApi.HANDED_OVER)
+                                        : removeHere(id, shown));
+    }
+
     /**
      * Removes a member, and then its leader priority, which a refused removal must keep. A leader
      * that has removed itself can no longer write; its priority stays, for an id that never
      * returns.
      */
-    private CompletionStage<HttpReply> remove(long id, String shown) {
+    private CompletionStage<HttpReply> removeHere(long id, String shown) {
         return changes.remove(id)
                 .thenCompose(changed -> deletePriority(id))
                 .handle(

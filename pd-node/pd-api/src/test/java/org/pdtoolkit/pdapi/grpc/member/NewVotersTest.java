@@ -14,11 +14,7 @@ class NewVotersTest {
     private long now = -5_000;
     private final NewVoters voters =
             new NewVoters(
-                    1,
-                    () -> members,
-                    () -> CompletableFuture.completedFuture(tidbRuns),
-                    urls -> null,
-                    () -> now);
+                    1, () -> members, () -> CompletableFuture.completedFuture(tidbRuns), () -> now);
 
     private static Member member(long id, boolean learner) {
         return new Member(id, "pd" + id, List.of(), List.of("http://pd" + id), learner);
