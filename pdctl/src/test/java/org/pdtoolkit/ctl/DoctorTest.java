@@ -312,6 +312,19 @@ class DoctorTest {
         assertEquals(fault.equals("store silent"), cli.out().contains("store delete"), cli.out());
     }
 
+    @Test
+    void theAdvisedHeapCountsTheKeys() {
+        metrics(
+                "pd_region_cache_regions 100000\npd_region_cache_capacity 73000\n"
+                        + "pd_region_cache_key_bytes 2.048E8\n");
+
+        String out = doctor("-o", "tsv").out();
+
+        assertTrue(out.contains("100000 regions with 2048 bytes of keys each"), out);
+        assertTrue(out.contains("holds about 73000 on"), out);
+        assertTrue(out.contains("PD_NODE_HEAP=1024MiB"), out);
+    }
+
     @ParameterizedTest
     @CsvSource({"0, ok", "1000, ok", "1001, failed", "1.7E19, failed"})
     void theHighestCachedIdSparesTheScansForIds(String highest, String status) {

@@ -55,6 +55,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionIndex;
+import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.server.observe.FailureReporter;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.units.RegionHeap;
@@ -75,6 +76,7 @@ final class ClusterWiring implements Wiring {
     private static final int WARM_UP_MILLIS = 5_000;
 
     private static final int VERSION_MILLIS = 5_000;
+    private static final int HEAP_CHECK_MILLIS = 1_000;
 
     private final NodeContext node;
 
@@ -185,8 +187,14 @@ final class ClusterWiring implements Wiring {
                                         Long.toUnsignedString(cluster.regions().highestId())))
                 .gauge(
                         "pd_region_cache_capacity",
-                        "Estimated number of regions that this member's heap holds.",
-                        () -> RegionHeap.capacity(Runtime.getRuntime().maxMemory()))
+                        "Estimated number of regions that this member's heap holds, with keys as"
+                                + " long as those of the cached ones.",
+                        () -> regionHeap().capacity(Runtime.getRuntime().maxMemory()))
+                .gauge(
+                        "pd_region_cache_key_bytes",
+                        "Total size of the keys of the regions and buckets in this member's"
+                                + " memory.",
+                        () -> cluster.regions().keyBytes())
                 .counter(
                         "pd_region_reports_shed_total",
                         "Region heartbeats dropped under overload. Only heartbeats that"
@@ -197,6 +205,11 @@ final class ClusterWiring implements Wiring {
                         "Messages to stores that were dropped because the store had no"
                                 + " heartbeat stream or was not reading from it.",
                         streams::dropped);
+    }
+
+    private RegionHeap regionHeap() {
+        RegionReader regions = cluster.regions();
+        return new RegionHeap(regions.size(), regions.keyBytes());
     }
 
     private String address(long storeId) {
@@ -317,6 +330,7 @@ final class ClusterWiring implements Wiring {
     public void start() {
         every(VERSION_MILLIS, () -> announcedVersion = node.announcedVersion());
         disk.start(cluster::restore);
+        every(HEAP_CHECK_MILLIS, () -> disk.checkHeap(regionHeap()));
         assembly.start();
 
         whileRunning(

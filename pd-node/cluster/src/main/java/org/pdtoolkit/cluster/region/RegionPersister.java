@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.RegionChange;
-import org.pdtoolkit.schedule.region.KeyOrder;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionValidator;
 import org.pdtoolkit.storage.RegionStore;
@@ -33,7 +33,11 @@ public final class RegionPersister {
     private static final Logger LOG = LogManager.getLogger(RegionPersister.class);
     private static final long FLUSH_INTERVAL_MILLIS = 1_000;
     private static final int WRITE_BATCH = 4_096;
-    private static final int HEAP_CHECK_EVERY = 10_000;
+    private static final int WRITE_BATCH_BYTES = 1 << 20;
+    private static final int HEAP_CHECK_EVERY = 1_000;
+
+    /** The records are decoded in this many steps, each of which frees their heap for the next. */
+    private static final int DECODE_STEPS = 4;
 
     /** Fewer regions are not worth another thread. */
     private static final int SLICE_MIN = 20_000;
@@ -53,8 +57,7 @@ public final class RegionPersister {
     /** Written only by the "region-disk" thread. */
     private volatile int readCount;
 
-    /** Accessed only by the "region-disk" thread. */
-    private boolean heapWarned;
+    private final AtomicBoolean heapWarned = new AtomicBoolean();
 
     /**
      * Region changes that were taken from {@link #waiting} but are not written yet. Accessed only
@@ -187,13 +190,14 @@ public final class RegionPersister {
 
     private void read(Consumer<List<Region>> consumer) {
         EncodedRegions records = new EncodedRegions();
+        RegionCodec fields = new RegionCodec();
         RegionStore.Loaded result =
                 store.load(
                         (id, value) -> {
-                            records.add(id, value);
+                            add(id, value, records, fields);
                             if (records.count() % HEAP_CHECK_EVERY == 0) {
                                 readCount = records.count();
-                                checkHeap(records.count());
+                                checkHeap(new RegionHeap(records.count(), records.keyBytes()));
                             }
                         });
         readCount = records.count();
@@ -211,40 +215,70 @@ public final class RegionPersister {
         }
     }
 
-    private List<Region> decodeInKeyOrder(EncodedRegions records) {
-        int[] order = KeyOrder.of(records);
-        Region[] regions = new Region[order.length];
-        int slices = Math.min(IndexThreads.INSTANCE.threads(), 1 + order.length / SLICE_MIN);
-        List<Runnable> tasks = new ArrayList<>();
-        for (int slice = 0; slice < slices; slice++) {
-            int from = (int) ((long) order.length * slice / slices);
-            int until = (int) ((long) order.length * (slice + 1) / slices);
-            tasks.add(
-                    () -> {
-                        RegionCodec fields = new RegionCodec();
-                        Bytes reached = null;
-                        for (int at = from; at < until; at++) {
-                            regions[at] = decode(records, order[at], reached, fields);
-                            reached = regions[at] == null ? null : regions[at].endKey();
-                        }
-                    });
+    private void add(long id, Bytes value, EncodedRegions records, RegionCodec fields) {
+        if (value.size() <= EncodedRegions.VALUE_BYTES_MAX) {
+            records.add(id, value);
+            return;
         }
-        IndexThreads.INSTANCE.runAll(tasks);
+        Region region = decode(id, value.toArray(), null, fields);
+        if (region != null) {
+            records.add(region);
+        }
+    }
+
+    private List<Region> decodeInKeyOrder(EncodedRegions records) {
+        int[] order = records.sort();
+        Region[] regions = new Region[order.length];
+        int step = 1 + order.length / DECODE_STEPS;
+        for (int first = 0; first < order.length; first += step) {
+            int count = Math.min(step, order.length - first);
+            int slices = Math.min(IndexThreads.INSTANCE.threads(), 1 + count / SLICE_MIN);
+            List<Runnable> tasks = new ArrayList<>();
+            for (int slice = 0; slice < slices; slice++) {
+                int from = first + (int) ((long) count * slice / slices);
+                int until = first + (int) ((long) count * (slice + 1) / slices);
+                Region previous = from == 0 ? null : regions[from - 1];
+                tasks.add(() -> decodeSlice(records, order, from, until, previous, regions));
+            }
+            IndexThreads.INSTANCE.runAll(tasks);
+            records.release(order, first, first + count);
+        }
         List<Region> all = Arrays.asList(regions);
         return all.contains(null) ? all.stream().filter(Objects::nonNull).toList() : all;
     }
 
-    private void checkHeap(long count) {
+    private void decodeSlice(
+            EncodedRegions records,
+            int[] order,
+            int from,
+            int until,
+            Region before,
+            Region[] into) {
+        RegionCodec fields = new RegionCodec();
+        Region previous = before;
+        for (int at = from; at < until; at++) {
+            int record = order[at];
+            Region region = records.region(record);
+            if (region == null) {
+                Bytes reached = previous == null ? null : previous.endKey();
+                region = decode(records.id(record), records.value(record), reached, fields);
+            }
+            into[at] = region;
+            previous = region;
+        }
+    }
+
+    /** Logs a warning, once, if the heap is too small for these regions. */
+    public void checkHeap(RegionHeap needed) {
         long heap = Runtime.getRuntime().maxMemory();
-        if (!heapWarned && count > RegionHeap.capacity(heap) * RegionHeap.WARNING_SHARE) {
-            heapWarned = true;
+        if (needed.outgrows(heap) && !heapWarned.getAndSet(true)) {
             LOG.warn(
-                    "heap is too small: there are {} regions, and {} MiB hold about {};"
+                    "heap is too small: there are {}, and {} MiB hold about {};"
                             + " set PD_NODE_HEAP={}",
-                    count,
+                    needed.describe(),
                     heap >> 20,
-                    RegionHeap.capacity(heap),
-                    RegionHeap.advised(count));
+                    needed.capacity(heap),
+                    needed.advised());
         }
     }
 
@@ -252,11 +286,10 @@ public final class RegionPersister {
      * Decodes a stored region. If the region is invalid, returns null and queues its deletion,
      * unless a newer write for it is pending.
      */
-    private Region decode(EncodedRegions records, int record, Bytes reached, RegionCodec fields) {
-        long id = records.id(record);
+    private Region decode(long id, byte[] value, Bytes reached, RegionCodec fields) {
         String problem;
         try {
-            Region region = fields.decode(records.value(record), reached);
+            Region region = fields.decode(value, reached);
             problem = RegionValidator.problem(region);
             if (problem == null) {
                 return region;
@@ -319,21 +352,20 @@ public final class RegionPersister {
             full = true;
         }
         store.sync();
-        checkHeap(store.usage().regions());
     }
 
     /**
      * Writes one batch. Batching keeps a retry on a full disk cheap, however many changes are
-     * pending.
+     * pending, and bounds the heap for their encoded form.
      */
     private void writeBatch() {
         List<Write> writes = new ArrayList<>();
+        long bytes = 0;
         for (Map.Entry<Long, Optional<Region>> change : unwritten.entrySet()) {
-            writes.add(
-                    new Write(
-                            change.getKey(),
-                            change.getValue().map(RegionPersister::encoded).orElse(null)));
-            if (writes.size() == WRITE_BATCH) {
+            Bytes value = change.getValue().map(RegionPersister::encoded).orElse(null);
+            writes.add(new Write(change.getKey(), value));
+            bytes += value == null ? 0 : value.size();
+            if (writes.size() == WRITE_BATCH || bytes >= WRITE_BATCH_BYTES) {
                 break;
             }
         }

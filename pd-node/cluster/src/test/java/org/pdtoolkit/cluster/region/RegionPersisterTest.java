@@ -1,6 +1,7 @@
 package org.pdtoolkit.cluster.region;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -77,7 +78,7 @@ class RegionPersisterTest {
         return found;
     }
 
-    /** The regions are enough for several threads, and some keys are larger than a chunk. */
+    /** The regions are enough for several threads, and some are decoded as they are read. */
     @Test
     void theLoadReturnsRegionsInKeyOrderThatShareTheirKeys() throws Exception {
         SplittableRandom random = new SplittableRandom(1);
@@ -101,6 +102,31 @@ class RegionPersisterTest {
                         .filter(at -> found.get(at - 1).endKey() != found.get(at).startKey())
                         .count();
         assertTrue(copies <= 2, copies + " keys are not shared; one per further thread may be");
+    }
+
+    @Test
+    void longKeysAreWrittenInSmallBatchesAndSharedAfterALoad() throws Exception {
+        MemoryRegionStore shelf =
+                new MemoryRegionStore() {
+                    @Override
+                    public void write(List<Write> writes) {
+                        assertTrue(writes.size() < 200, writes.size() + " records of 8 kB");
+                        super.write(writes);
+                    }
+                };
+        RegionPersister disk = new RegionPersister(shelf);
+        String prefix = "k".repeat(4_000);
+        for (int at = 1_000; at < 2_000; at++) {
+            disk.put(region(1 + at * 7_919L % 1_000, prefix + at, prefix + (at + 1), 1));
+        }
+        assertTrue(disk.flush());
+
+        List<Region> found = stored(shelf);
+
+        assertEquals(1_000, found.size());
+        for (int at = 1; at < found.size(); at++) {
+            assertSame(found.get(at - 1).endKey(), found.get(at).startKey());
+        }
     }
 
     @Test
@@ -163,6 +189,8 @@ class RegionPersisterTest {
                 List.of(region(1, "", "a", 3), region(2, "c", "a", 3), region(3, "d", "d", 3))) {
             shelf.regions.put(region.id(), Bytes.wrap(RegionCodec.encode(region)));
         }
+        Region longKeys = region(5, "f".repeat(1_000), "e", 3);
+        shelf.regions.put(5L, Bytes.wrap(RegionCodec.encode(longKeys)));
         shelf.regions.put(4L, Bytes.wrap(new byte[] {0x08, 4, 0x32, 1, 0x0a}));
         assertEquals(List.of(1L), stored(shelf).stream().map(Region::id).toList());
         assertEquals(List.of(1L), List.copyOf(shelf.regions.keySet()));

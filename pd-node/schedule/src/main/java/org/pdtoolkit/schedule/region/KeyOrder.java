@@ -125,7 +125,8 @@ public final class KeyOrder {
                 });
     }
 
-    private static long wordOf(Bytes key, int offset) {
+    /** Implements {@link Keys#word} for a key that is an object. */
+    public static long wordOf(Bytes key, int offset) {
         long word = 0;
         for (int i = offset; i < offset + Long.BYTES; i++) {
             word = word << Byte.SIZE | (i < key.size() ? Byte.toUnsignedInt(key.at(i)) : 0);

@@ -177,6 +177,17 @@ public final class Region extends FlowFields {
         return end;
     }
 
+    /** Returns the total size of the start key, the end key and the keys of the buckets. */
+    public long keyBytes() {
+        long bytes = (long) start.size() + end.size();
+        if (extras != Extras.NONE) {
+            for (Bytes key : details().buckets()) {
+                bytes += key.size();
+            }
+        }
+        return bytes;
+    }
+
     public Epoch epoch() {
         return new Epoch(version, confVer);
     }

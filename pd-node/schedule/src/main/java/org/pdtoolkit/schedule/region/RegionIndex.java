@@ -55,6 +55,7 @@ public final class RegionIndex extends Regions {
         index.byId = snapshot.byId;
         index.byStart = snapshot.byStart;
         index.joints = snapshot.joints;
+        index.keyBytes = snapshot.keyBytes;
         return index;
     }
 
@@ -97,12 +98,10 @@ public final class RegionIndex extends Regions {
         KeyTree.Builder tree = new KeyTree.Builder();
         for (int i = 0; i < sorted.length; i++) {
             Region region = sorted[i];
-            if (i + 1 < sorted.length) {
-                Bytes next = sorted[i + 1].startKey();
-                // Readers of a published region may see either instance of the key.
-                region.shareKeys(null, next);
-                joints += region.endKey() == next ? 1 : 0;
-            }
+            Bytes next = i + 1 < sorted.length ? sorted[i + 1].startKey() : null;
+            // Readers of a published region may see either instance of the key.
+            region.shareKeys(null, next);
+            countKeys(region, false, region.endKey() == next, 1);
             places[i] = new RegionStart(region.startKey(), region.id());
             tree.append(places[i]);
             count(region, 1);
@@ -251,6 +250,7 @@ public final class RegionIndex extends Regions {
             overlapKeys = null;
             region.shareWith(known);
             region.mark = known.mark;
+            keyBytes += region.keyBytes() - known.keyBytes();
             byId.put(region);
             if (known.samePeers(region)) {
                 replaceOnStores(known, region);
@@ -275,7 +275,7 @@ public final class RegionIndex extends Regions {
         previous =
                 previous != null && previous.endKey().equals(region.startKey()) ? previous : null;
         Region next = appended ? null : next(region);
-        joints += (previous == null ? 0 : 1) + (next == null ? 0 : 1);
+        countKeys(region, previous != null, next != null, 1);
         region.shareKeys(
                 previous == null ? null : previous.endKey(), next == null ? null : next.startKey());
         RegionStart place = new RegionStart(region.startKey(), region.id());
@@ -373,10 +373,18 @@ public final class RegionIndex extends Regions {
     }
 
     private void forget(Region region) {
-        joints -= (previous(region) == null ? 0 : 1) + (next(region) == null ? 0 : 1);
+        countKeys(region, previous(region) != null, next(region) != null, -1);
         leaveStores(region);
         byStart.remove(region.startKey());
         byId.remove(region.id());
+    }
+
+    /** Adds or subtracts a region's keys, each of which it may share with a counted neighbor. */
+    private void countKeys(Region region, boolean sharesStart, boolean sharesEnd, int sign) {
+        joints += sign * ((sharesStart ? 1 : 0) + (sharesEnd ? 1 : 0));
+        long shared = sharesStart ? region.startKey().size() : 0;
+        shared += sharesEnd ? region.endKey().size() : 0;
+        keyBytes += sign * (region.keyBytes() - shared);
     }
 
     private void enterStores(Region region, RegionStart place) {
@@ -516,6 +524,7 @@ public final class RegionIndex extends Regions {
         Regions snapshot = new Regions(byId.copy(), byStart.copy(), leadership);
         snapshot.bucketsEnabled = bucketsEnabled;
         snapshot.joints = joints;
+        snapshot.keyBytes = keyBytes;
         snapshot.highestId = highestId;
         return snapshot;
     }

@@ -65,6 +65,12 @@ public interface RegionReader {
 
     int size();
 
+    /**
+     * Returns the sum of the regions' {@link Region#keyBytes}, in constant time. A key at which two
+     * regions meet counts once, because they share it.
+     */
+    long keyBytes();
+
     /** Returns the highest unsigned id of any region or peer that has been cached, or 0. */
     long highestId();
 

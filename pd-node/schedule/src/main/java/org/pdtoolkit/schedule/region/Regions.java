@@ -26,6 +26,9 @@ class Regions implements RegionReader {
     /** The number of regions that start where the previous one ends. */
     int joints;
 
+    /** See {@link #keyBytes()}. */
+    long keyBytes;
+
     /** See {@link #highestId()}. */
     long highestId;
 
@@ -177,6 +180,11 @@ class Regions implements RegionReader {
     @Override
     public int size() {
         return byId.size();
+    }
+
+    @Override
+    public long keyBytes() {
+        return keyBytes;
     }
 
     @Override

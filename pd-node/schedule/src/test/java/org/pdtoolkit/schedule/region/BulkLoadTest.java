@@ -156,6 +156,7 @@ class BulkLoadTest {
     private static List<String> describe(RegionReader index) {
         List<String> lines = new ArrayList<>();
         lines.add(index.size() + " " + index.coversAllKeys() + " " + index.holes());
+        lines.add(index.keyBytes() + " bytes of keys");
         for (Region region : index.scan(KeySpan.ALL, 0)) {
             assertSame(region, index.get(region.id()));
             assertSame(region, index.at(region.startKey()));

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,6 +82,13 @@ class RegionIndexPropertyTest {
         assertEquals(all, reads.scan(KeySpan.ALL, 0));
         assertEquals(all.size(), reads.size());
         assertEquals(expected.holes(), reads.holes());
+        assertEquals(
+                all.stream()
+                        .flatMap(region -> Stream.of(region.startKey(), region.endKey()))
+                        .distinct()
+                        .mapToLong(Bytes::size)
+                        .sum(),
+                reads.keyBytes());
         for (int i = 0; i < 10; i++) {
             Bytes key = key(chance.nextInt(keys));
             assertSame(expected.at(key), reads.at(key));

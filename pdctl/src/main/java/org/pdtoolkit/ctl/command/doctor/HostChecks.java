@@ -13,6 +13,8 @@ import org.pdtoolkit.units.RegionHeap;
 final class HostChecks {
     private static final String CERTIFICATES = CertificateExpiryChecks.CHECK;
     private static final String DISK = "disk";
+    private static final String CACHED_REGIONS = "pd_region_cache_regions";
+    private static final String CACHED_KEY_BYTES = "pd_region_cache_key_bytes";
     private static final String HEAP = "heap";
     private static final String PAUSES = "pauses";
     private static final String GC_PAUSE = "jvm_gc_pause_seconds";
@@ -142,36 +144,45 @@ final class HostChecks {
     }
 
     private void heap() {
-        // A member that is still loading will have as many regions as the others.
-        long regions =
-                (long)
-                        cluster.metrics().values().stream()
-                                .mapToDouble(metrics -> metrics.sum("pd_region_cache_regions", ""))
-                                .max()
-                                .orElse(0);
+        // A member that is still loading will have the regions of the others. Earlier releases do
+        // not report the keys.
+        RegionHeap needed = new RegionHeap(largest(CACHED_REGIONS), largest(CACHED_KEY_BYTES));
         List<String> small = new ArrayList<>();
-        cluster.metrics()
-                .forEach(
-                        (member, metrics) -> {
-                            long capacity = (long) metrics.sum("pd_region_cache_capacity", "");
-                            if (capacity > 0 && regions > capacity * RegionHeap.WARNING_SHARE) {
-                                small.add(capacity + " on " + member.name());
-                            }
-                        });
+        for (Map.Entry<Member, Metrics> member : cluster.metrics().entrySet()) {
+            Metrics metrics = member.getValue();
+            RegionHeap own =
+                    new RegionHeap(
+                            (long) metrics.sum(CACHED_REGIONS, ""),
+                            (long) metrics.sum(CACHED_KEY_BYTES, ""));
+            long capacity =
+                    (long) metrics.sum("pd_region_cache_capacity", "")
+                            * own.bytesPerRegion()
+                            / needed.bytesPerRegion();
+            if (capacity > 0 && needed.regions() > capacity * RegionHeap.WARNING_SHARE) {
+                small.add(capacity + " on " + member.getKey().name());
+            }
+        }
         if (!small.isEmpty()) {
             report.warning(
                     HEAP,
                     "there are "
-                            + regions
-                            + " regions, and the heap holds about "
+                            + needed.describe()
+                            + ", and the heap holds about "
                             + String.join(", ", small),
                     "set PD_NODE_HEAP="
-                            + RegionHeap.advised(regions)
+                            + needed.advised()
                             + ", and restart the members one at a time; they all have all"
                             + " regions, so they would run out of memory together."
                             + " Remove any -Xmx from"
                             + " PD_NODE_JAVA_OPTS");
         }
+    }
+
+    private long largest(String metric) {
+        return cluster.metrics().values().stream()
+                .mapToLong(metrics -> (long) metrics.sum(metric, ""))
+                .max()
+                .orElse(0);
     }
 
     private void swap() {

@@ -59,6 +59,9 @@ final class MigrationChecks {
     /** Null without {@code --tiup}. */
     private final TiupChecks tiup;
 
+    /** The size of all regions' keys, once {@link #routes} has scanned them. */
+    private long keyBytes;
+
     MigrationChecks(Invocation call, LiveCluster cluster) {
         this.cluster = cluster;
         this.shell = new ShellCommands(call);
@@ -306,7 +309,9 @@ final class MigrationChecks {
     }
 
     private void routes() {
-        KeyRanges missing = Routes.missing(cluster);
+        Routes.Scan scan = Routes.scan(cluster);
+        keyBytes = scan.keyBytes();
+        KeyRanges missing = scan.missing();
         if (!missing.isEmpty()) {
             report.warning(
                     "routes",
@@ -485,20 +490,19 @@ final class MigrationChecks {
 
     private void regionsFit(double heapBytes) {
         long regions = JsonNumbers.unsigned(cluster.find(API + "regions/count"), "count");
-        long capacity = RegionHeap.capacity((long) heapBytes);
-        if (regions > capacity * RegionHeap.WARNING_SHARE) {
+        RegionHeap needed = new RegionHeap(regions, keyBytes);
+        long capacity = needed.capacity((long) heapBytes);
+        if (needed.outgrows((long) heapBytes)) {
             report.add(
                     "size",
                     regions > capacity ? CheckReport.Verdict.FAILED : CheckReport.Verdict.WARNING,
                     "there are "
-                            + regions
-                            + " regions; a heap of "
+                            + needed.describe()
+                            + "; a heap of "
                             + Sizes.text(heapBytes)
                             + " holds about "
                             + capacity,
-                    "give pd-node a heap of "
-                            + RegionHeap.advised(regions)
-                            + ", and pass that as --heap",
+                    "give pd-node a heap of " + needed.advised() + ", and pass that as --heap",
                     List.of());
         }
     }

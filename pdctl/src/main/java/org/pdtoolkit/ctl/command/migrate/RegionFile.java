@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -97,7 +98,16 @@ final class RegionFile {
     private static List<Region> page(LiveCluster cluster, String from) {
         String key = HexFormat.of().withPrefix("%").formatHex(KeyRanges.bytes(from));
         String path = "/pd/api/v1/regions/key?limit=" + PAGE_REGIONS + "&key=" + key;
-        return RegionScan.list(cluster.client().get("list the regions", path).body());
+        List<Region> page = new ArrayList<>();
+        cluster.client()
+                .read(
+                        "list the regions",
+                        path,
+                        body -> {
+                            page.clear();
+                            RegionScan.parse(body, (region, count) -> page.add(region));
+                        });
+        return page;
     }
 
     /**

@@ -11,7 +11,16 @@ final class Routes {
     static final String NEXT_STEP =
             "the stores report each region within a minute; check them with 'pdctl store'";
 
-    private static final int PAGE_REGIONS = 10_000;
+    /** Few enough for pdctl's heap with keys of 4 KiB, of which a page has four per region. */
+    private static final int PAGE_REGIONS = 2_000;
+
+    /**
+     * The result of a scan.
+     *
+     * @param missing the keys without a route
+     * @param keyBytes the total size of the regions' keys; a key at which two meet counts once
+     */
+    record Scan(KeyRanges missing, long keyBytes) {}
 
     private Routes() {}
 
@@ -22,16 +31,23 @@ final class Routes {
 
     /** Returns the keys without a route. A cluster that no store has bootstrapped has none. */
     static KeyRanges missing(LiveCluster cluster) {
+        return scan(cluster).missing();
+    }
+
+    /** Scans all regions. */
+    static Scan scan(LiveCluster cluster) {
         return cluster.find("/pd/api/v1/stores") == null
-                ? KeyRanges.all()
-                : missing(cluster.client(), KeyRanges.all());
+                ? new Scan(KeyRanges.all(), 0)
+                : scan(cluster.client(), KeyRanges.all());
     }
 
     /** Returns those of the wanted keys for which the PD leader has no region with a leader. */
     static KeyRanges missing(PdClient client, KeyRanges wanted) {
-        if (wanted.isEmpty()) {
-            return wanted;
-        }
+        return wanted.isEmpty() ? wanted : scan(client, wanted).missing();
+    }
+
+    private static Scan scan(PdClient client, KeyRanges wanted) {
+        long keyBytes = 0;
         KeyRanges routed = new KeyRanges();
         String reached = wanted.start();
         while (reached.compareTo(wanted.end()) < 0) {
@@ -47,12 +63,14 @@ final class Routes {
                 if (i < leaders.size() && leaders.get(i).number(1) != 0) {
                     routed.add(KeyRanges.max(start, reached), end);
                 }
+                keyBytes += start.equals(reached) ? 0 : regions.get(i).blob(2).length;
+                keyBytes += regions.get(i).blob(3).length;
                 reached = KeyRanges.max(reached, end);
             }
             if (reached.equals(from)) {
                 break;
             }
         }
-        return wanted.without(routed);
+        return new Scan(wanted.without(routed), keyBytes);
     }
 }
