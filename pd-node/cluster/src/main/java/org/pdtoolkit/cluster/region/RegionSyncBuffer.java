@@ -16,8 +16,14 @@ import org.pdtoolkit.schedule.region.RegionReader;
  * <p>Thread-safe.
  */
 public final class RegionSyncBuffer {
-    /** The number of changes that are kept. */
+    /** The most changes that are kept. */
     public static final int KEPT_MAX = 20_000;
+
+    /**
+     * The changes' keys may have this fraction of the heap. Most are shared with the cached
+     * regions, but the keys that merges have removed are not.
+     */
+    private static final int HEAP_SHARE = 8;
 
     /**
      * The first index after a migration. Its members start with the same regions, so they need no
@@ -31,6 +37,17 @@ public final class RegionSyncBuffer {
 
     private long first;
     private long next;
+
+    private final long keyBytesMax;
+    private long keyBytes;
+
+    public RegionSyncBuffer() {
+        this(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+    }
+
+    RegionSyncBuffer(long keyBytesMax) {
+        this.keyBytesMax = keyBytesMax;
+    }
 
     /**
      * The point from which a follower is synchronized.
@@ -62,16 +79,22 @@ public final class RegionSyncBuffer {
     }
 
     public synchronized void add(Region changed) {
-        if (next - first == KEPT_MAX) {
-            first++;
+        keyBytes += changed.keyBytes();
+        while (next - first == KEPT_MAX || (keyBytes > keyBytesMax && first != next)) {
+            removeFirst();
         }
         changes[slot(next++)] = changed;
     }
 
+    private void removeFirst() {
+        keyBytes -= changes[slot(first)].keyBytes();
+        changes[slot(first++)] = null;
+    }
+
     /** Discards all changes and continues at the given index. */
     public synchronized void restart(long from) {
-        for (; first != next; first++) {
-            changes[slot(first)] = null;
+        while (first != next) {
+            removeFirst();
         }
         first = from;
         next = from;

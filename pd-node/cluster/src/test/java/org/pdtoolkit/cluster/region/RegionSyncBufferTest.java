@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 class RegionSyncBufferTest {
@@ -39,5 +42,29 @@ class RegionSyncBufferTest {
         assertEquals(List.of(), indexes(next, 1));
         assertNull(history.since(first - 1, 1));
         assertNull(history.since(next + 1, 1));
+    }
+
+    @Test
+    void keepsFewerChangesWithLongKeysButAlwaysTheLast() {
+        RegionSyncBuffer small = new RegionSyncBuffer(1_000);
+        for (int round = 0; round < 2; round++) {
+            small.restart(0);
+            for (int i = 0; i < 25; i++) {
+                small.add(withKeyOf(100));
+            }
+            assertEquals(10, small.since(15, 100).size());
+            assertNull(small.since(14, 1));
+        }
+
+        small.add(withKeyOf(2_000));
+
+        assertEquals(1, small.since(25, 100).size());
+        assertNull(small.since(24, 1));
+    }
+
+    private static Region withKeyOf(int bytes) {
+        return Region.builder(1)
+                .span(new KeySpan(Bytes.wrap(new byte[bytes]), Bytes.EMPTY))
+                .build();
     }
 }

@@ -18,6 +18,9 @@ import org.pdtoolkit.schedule.region.RegionSource;
  * added. Many regions are added by building a new index on another thread, so that an election
  * never waits for that. The index is replaced only while this member does not schedule.
  *
+ * <p>A sync uses a bounded share of the heap for that speed. Beyond it, regions are added one by
+ * one as they arrive, which needs no second index.
+ *
  * <p>Use only on the "regions" thread, except {@link #published}.
  */
 final class RegionCache {
@@ -35,12 +38,22 @@ final class RegionCache {
 
     private static final int COLLECTED_SHARE = 3;
 
+    /** The heap for a second version of a region and of its entries in the index, without keys. */
+    private static final int COPY_BYTES = 200;
+
+    /** A second index may take this fraction of the heap. */
+    private static final int REBUILD_HEAP_SHARE = 8;
+
+    /** The waiting regions may take this fraction of the heap, and so may those of a build. */
+    private static final int WAITING_HEAP_SHARE = 32;
+
     /**
      * Regions that wait to be added.
      *
+     * @param bytes their part of {@link #waitingBytes}
      * @param then runs once they are added; null if more regions of a full sync follow
      */
-    private record Batch(RegionSource source, List<Region> regions, Runnable then) {}
+    private record Batch(RegionSource source, List<Region> regions, long bytes, Runnable then) {}
 
     private final OwnerExecutor owner;
     private final IndexBuilders builders;
@@ -50,7 +63,11 @@ final class RegionCache {
     /** The senders that may continue once fewer regions wait. */
     private final List<CompletableFuture<Void>> held = new ArrayList<>();
 
+    private final long heapBytes;
     private long waitingRegions;
+
+    /** The heap that the waiting regions take at most, which is if they share no key. */
+    private long waitingBytes;
 
     /** The batches from which a new index is being built, or null. */
     private List<Batch> building;
@@ -58,7 +75,9 @@ final class RegionCache {
     private RegionIndex index = new RegionIndex();
     private volatile RegionReader published = index.snapshot();
 
-    RegionCache(OwnerExecutor owner, IndexBuilders builders, ClusterListener listener) {
+    RegionCache(
+            OwnerExecutor owner, IndexBuilders builders, ClusterListener listener, long heapBytes) {
+        this.heapBytes = heapBytes;
         this.owner = owner;
         this.builders = builders;
         this.listener = listener;
@@ -85,7 +104,7 @@ final class RegionCache {
 
     /** Adds the regions from this member's disk, and then runs {@code then}. */
     void addStored(List<Region> regions, Runnable then) {
-        enqueue(new Batch(RegionSource.STORED, regions, then));
+        enqueue(new Batch(RegionSource.STORED, regions, 0, then));
     }
 
     /**
@@ -95,17 +114,20 @@ final class RegionCache {
      * @param room is completed when the sender may continue
      */
     void addSynced(List<Region> regions, Runnable then, CompletableFuture<Void> room) {
+        long bytes = 0;
         for (int i = 0; i < regions.size(); i++) {
+            bytes += COPY_BYTES + regions.get(i).keyBytes();
             index.share(regions.get(i), i == 0 ? null : regions.get(i - 1));
         }
         held.add(room);
-        enqueue(new Batch(RegionSource.SYNCED, regions, then));
+        enqueue(new Batch(RegionSource.SYNCED, regions, bytes, then));
     }
 
     /** Forgets the synced regions that are not added yet, because this member now leads. */
     void dropSynced() {
         waiting.removeIf(batch -> batch.source() == RegionSource.SYNCED);
         waitingRegions = waiting.stream().mapToLong(batch -> batch.regions().size()).sum();
+        waitingBytes = 0;
         if (building != null && building.get(0).source() == RegionSource.SYNCED) {
             building = null;
         }
@@ -115,27 +137,34 @@ final class RegionCache {
     private void enqueue(Batch batch) {
         waiting.add(batch);
         waitingRegions += batch.regions().size();
+        waitingBytes += batch.bytes();
         advance();
     }
 
     private boolean hasRoom() {
-        return waitingRegions < Math.max(COLLECTED_MIN, index.size() / COLLECTED_SHARE);
+        return waitingRegions < Math.max(COLLECTED_MIN, index.size() / COLLECTED_SHARE)
+                && waitingBytes < heapBytes / WAITING_HEAP_SHARE;
+    }
+
+    private boolean mayRebuild() {
+        return (long) index.size() * COPY_BYTES <= heapBytes / REBUILD_HEAP_SHARE;
     }
 
     private void advance() {
         while (building == null
                 && !waiting.isEmpty()
-                && (waiting.getLast().then() != null || !hasRoom())) {
+                && (waiting.getLast().then() != null || !hasRoom() || !mayRebuild())) {
             List<Batch> batches = new ArrayList<>();
             RegionSource source = waiting.getFirst().source();
             long count = 0;
             while (!waiting.isEmpty() && waiting.getFirst().source() == source) {
                 count += waiting.getFirst().regions().size();
+                waitingBytes -= waiting.getFirst().bytes();
                 batches.add(waiting.remove());
             }
             waitingRegions -= count;
             long few = source == RegionSource.STORED ? 1 : BULK_MIN;
-            if (count < Math.max(few, index.size() / PUT_COST)) {
+            if (count < Math.max(few, index.size() / PUT_COST) || !mayRebuild()) {
                 addOneByOne(batches);
             } else {
                 build(batches);
@@ -228,6 +257,10 @@ final class RegionCache {
             synced.forEach(listener::onRegionSynced);
             for (Batch batch : batches) {
                 if (batch.then() != null) {
+                    if (source == RegionSource.SYNCED) {
+                        // The history of changes keeps these regions, and the index has copies.
+                        batch.regions().forEach(region -> index.share(region, null));
+                    }
                     batch.then().run();
                 }
             }

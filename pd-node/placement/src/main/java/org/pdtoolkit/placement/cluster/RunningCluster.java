@@ -132,7 +132,7 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         this.random = chance;
         this.readers = List.copyOf(readers);
         this.listener = listener;
-        this.cache = new RegionCache(owner, builders, listener);
+        this.cache = new RegionCache(owner, builders, listener, Runtime.getRuntime().maxMemory());
         this.reports =
                 new HeartbeatQueue(time::monotonicNanos, report -> regions().isRoutine(report));
     }

@@ -3,6 +3,7 @@ package org.pdtoolkit.placement.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
@@ -29,7 +30,7 @@ class RegionCacheTest {
     private final List<Long> written = new ArrayList<>();
     private final List<Long> deleted = new ArrayList<>();
     private final List<String> applied = new ArrayList<>();
-    private final RegionCache cache = new RegionCache(Runnable::run, builds::add, new Disk());
+    private RegionCache cache = new RegionCache(Runnable::run, builds::add, new Disk(), 1L << 30);
 
     private static Region region(int from, int until, long version) {
         return Region.builder(from + 1L)
@@ -132,6 +133,48 @@ class RegionCacheTest {
         assertNull(cache.published().get(1));
         assertEquals(MANY, cache.published().size());
         assertEquals(List.of("one", "many"), applied);
+    }
+
+    private static Region withLongKeys(int number) {
+        Bytes padding = Bytes.wrap(new byte[4_000]);
+        Bytes start = Bytes.ofLong(number).concat(padding);
+        KeySpan span = new KeySpan(start, Bytes.ofLong(number + 1L).concat(padding));
+        return region(number, number + 1, 2).toBuilder().span(span).build();
+    }
+
+    @Test
+    void fewRegionsAreCollectedIfTheirKeysAreLong() {
+        cache = new RegionCache(Runnable::run, builds::add, new Disk(), 32 << 20);
+
+        sync(IntStream.range(0, 100).mapToObj(RegionCacheTest::withLongKeys).toList(), null);
+        assertEquals(0, cache.published().size());
+        sync(IntStream.range(100, 200).mapToObj(RegionCacheTest::withLongKeys).toList(), null);
+
+        assertEquals(200, cache.published().size());
+    }
+
+    @Test
+    void aSyncBuildsNoSecondIndexInASmallHeap() {
+        cache = new RegionCache(Runnable::run, builds::add, new Disk(), 1_000L * MANY);
+        cache.addStored(regions(0, MANY), () -> {});
+        builds.remove().run();
+
+        assertTrue(sync(regions(0, 2 * MANY), null).isDone());
+
+        assertTrue(builds.isEmpty());
+        assertEquals(2 * MANY, cache.published().size());
+    }
+
+    @Test
+    void theChangesForTheHistoryShareTheirKeysWithTheIndex() {
+        List<Region> changes = List.of(withLongKeys(1), withLongKeys(3), withLongKeys(2));
+
+        changes.forEach(change -> sync(List.of(change), "change"));
+
+        for (Region change : changes) {
+            assertSame(cache.published().get(change.id()).startKey(), change.startKey());
+            assertSame(cache.published().get(change.id()).endKey(), change.endKey());
+        }
     }
 
     private final class Disk implements ClusterListener {

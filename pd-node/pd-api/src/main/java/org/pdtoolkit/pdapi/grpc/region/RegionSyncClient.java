@@ -6,6 +6,7 @@ import io.grpc.stub.ClientResponseObserver;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.cluster.region.RegionSyncBuffer;
@@ -37,8 +38,14 @@ public final class RegionSyncClient implements AutoCloseable {
 
     private static final int GRACE_TICKS = 30;
 
-    /** The messages that may be received but not yet handled. Flow control holds back the rest. */
-    private static final int QUEUED_MAX = 32;
+    /**
+     * The size of the messages that may be received but not yet handled, besides the last one. Flow
+     * control holds back the rest. Earlier releases do not limit the size of a message.
+     */
+    private static final int QUEUED_BYTES_MAX = 2 << 20;
+
+    /** The heap that a queued message takes besides its regions. */
+    private static final int MESSAGE_BYTES = 1 << 10;
 
     private static final Logger LOG = LogManager.getLogger(RegionSyncClient.class);
 
@@ -154,6 +161,8 @@ public final class RegionSyncClient implements AutoCloseable {
         private volatile boolean inSync;
         private volatile boolean ended;
 
+        private final AtomicLong queuedBytes = new AtomicLong();
+
         private final Member source;
 
         /** Whether the leader may refuse the stream, because the cluster is not bootstrapped. */
@@ -167,7 +176,7 @@ public final class RegionSyncClient implements AutoCloseable {
         @Override
         public void beforeStart(ClientCallStreamObserver<SyncRegionRequest> leader) {
             server = leader;
-            leader.disableAutoRequestWithInitial(QUEUED_MAX);
+            leader.disableAutoRequestWithInitial(1);
         }
 
         void sendRequest() {
@@ -205,12 +214,28 @@ public final class RegionSyncClient implements AutoCloseable {
             List<Region> valid =
                     regions.stream().filter(one -> RegionValidator.problem(one) == null).toList();
             valid.forEach(identity.idPool()::observe);
+            // The callback must not keep the message, which has a copy of each key.
+            long from = message.getStartIndex();
             CompletionStage<Void> room =
                     everything
                             ? cluster.collectSyncedRegions(valid)
-                            : cluster.applySyncedRegions(
-                                    valid, () -> onApplied(message.getStartIndex(), regions));
-            room.thenRun(() -> server.request(1));
+                            : cluster.applySyncedRegions(valid, () -> onApplied(from, regions));
+            requestNext(MESSAGE_BYTES + message.getSerializedSize(), room);
+        }
+
+        /** Requests a message now, or once the last one is handled if too many bytes are queued. */
+        private void requestNext(int bytes, CompletionStage<Void> handled) {
+            boolean full = queuedBytes.addAndGet(bytes) > QUEUED_BYTES_MAX;
+            handled.thenRun(
+                    () -> {
+                        queuedBytes.addAndGet(-bytes);
+                        if (full) {
+                            server.request(1);
+                        }
+                    });
+            if (!full) {
+                server.request(1);
+            }
         }
 
         /**

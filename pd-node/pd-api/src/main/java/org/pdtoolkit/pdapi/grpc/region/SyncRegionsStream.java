@@ -3,6 +3,8 @@ package org.pdtoolkit.pdapi.grpc.region;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,9 @@ import org.pdtoolkit.wire.pdpb.SyncRegionResponse;
  */
 final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
     private static final int BATCH = 1_000;
+
+    /** A batch also ends with the region at which its keys reach this size. */
+    private static final int BATCH_KEY_BYTES = 512 << 10;
 
     private final SyncCalls calls;
     private final PdChecks checks;
@@ -144,11 +149,11 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
      */
     private void sendSnapshotBatch() {
         List<Region> some =
-                scanned ? List.of() : all.scan(new KeySpan(reached, Bytes.EMPTY), BATCH);
+                scanned ? List.of() : batch(all.iterator(new KeySpan(reached, Bytes.EMPTY)));
         reached = some.isEmpty() ? Bytes.EMPTY : some.get(some.size() - 1).endKey();
         scanned = reached.isEmpty();
         if (some.isEmpty()) {
-            some = missed.values().stream().limit(BATCH).toList();
+            some = batch(missed.values().iterator());
             some.forEach(region -> missed.remove(region.id()));
         }
         if (!some.isEmpty()) {
@@ -162,9 +167,20 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
         }
     }
 
+    private static List<Region> batch(Iterator<Region> regions) {
+        List<Region> some = new ArrayList<>();
+        long keyBytes = 0;
+        while (some.size() < BATCH && keyBytes < BATCH_KEY_BYTES && regions.hasNext()) {
+            Region region = regions.next();
+            some.add(region);
+            keyBytes += region.keyBytes();
+        }
+        return some;
+    }
+
     private boolean sendChanges() {
-        List<Region> some = calls.history().since(next, BATCH);
-        if (some == null) {
+        List<Region> changes = calls.history().since(next, BATCH);
+        if (changes == null) {
             // The follower's next change is no longer in the history buffer. Close the stream so
             // that the follower requests a full sync.
             end(
@@ -173,6 +189,7 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
                                     + " request a full sync"));
             return false;
         }
+        List<Region> some = batch(changes.iterator());
         if (some.isEmpty()) {
             return false;
         }
