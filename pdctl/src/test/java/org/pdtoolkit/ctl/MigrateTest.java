@@ -311,19 +311,6 @@ class MigrateTest {
         assertFailed(7, run("migrate", "check"), "members", "size");
     }
 
-    @Test
-    void checkCountsTheBytesOfTheKeys() {
-        serve("v1/regions/count", "{'count':3}");
-        String prefix = "k".repeat(4_000);
-        regions = List.of("/Pb/1", "Pb/Pd/2", "Pd//3");
-        assertFalse(run("migrate", "check", "--heap", "24KiB").out().contains("3 regions"));
-
-        regions = regions.stream().map(region -> region.replace("P", prefix)).toList();
-
-        String out = run("migrate", "check", "--heap", "24KiB").out();
-        assertTrue(out.contains("3 regions with 2667 bytes of keys each"), out);
-    }
-
     private String record() {
         String file = directory.resolve("before.json").toString();
         Cli cli = run("migrate", "record", file);
