@@ -3,7 +3,6 @@ package org.pdtoolkit.tests.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Channel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -209,7 +208,7 @@ class MemberStatesProcessTest {
     private Map<Kind, Loss> whileStayingForTidb(NodeProcess node) {
         String url = cluster.clientUrl(node.name());
         String api = url + "/pd/api/v1";
-        assertEquals(0, pdctl(url, "kv put /topology/tidb/127.0.0.1:4000/ttl 1 --yes").exitCode());
+        put("/topology/tidb/127.0.0.1:4000/ttl", 1);
         List<NodeProcess> others = cluster.nodes().stream().filter(other -> other != node).toList();
         others.forEach(other -> after("DELETE", api + "/members/name/" + other.name()));
         NodeProcess replaced = others.get(0);
@@ -267,16 +266,19 @@ class MemberStatesProcessTest {
     private Map<Kind, Loss> restart(NodeProcess node, int missedWrites) {
         node.kill();
         clients.settle();
-        PutRequest put =
-                PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8("/large"))
-                        .setValue(ByteString.copyFrom(new byte[100_000]))
-                        .build();
-        Channel channel = pd.channel(pd.awaitServingLeader());
         for (int i = 0; i < missedWrites; i++) {
-            KVGrpc.newBlockingStub(channel).put(put);
+            put("/large", 100_000);
         }
         return awaitServing();
+    }
+
+    private void put(String key, int valueBytes) {
+        KVGrpc.newBlockingStub(pd.channel(pd.awaitServingLeader()))
+                .put(
+                        PutRequest.newBuilder()
+                                .setKey(ByteString.copyFromUtf8(key))
+                                .setValue(ByteString.copyFrom(new byte[valueBytes]))
+                                .build());
     }
 
     @Test
