@@ -2,7 +2,6 @@ package org.pdtoolkit.config;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.pdtoolkit.storage.support.FileAccess;
 
 /**
@@ -30,16 +30,31 @@ public final class ConfigFile {
     /** The content of pipes, which a reload would otherwise find empty. */
     private static final Map<Path, byte[]> PIPES = new ConcurrentHashMap<>();
 
+    /**
+     * Matches the start of a line that YAML allows as its first and TOML does not: a directive, a
+     * document marker, a collection, an anchor, a tag, or a key with a colon.
+     */
+    private static final Pattern YAML_START =
+            Pattern.compile("[%{&!]|---|-\\s|(?:[\\w.-]+|\"[^\"]*\"|'[^']*')\\s*:");
+
+    /**
+     * The content of a file.
+     *
+     * @param values the values by dotted key, in file order
+     */
+    record Content(Map<String, JsonNode> values, boolean yaml) {}
+
     private ConfigFile() {}
 
     /**
-     * Returns the values by dotted key, in file order.
+     * Reads the whole file.
      *
      * @throws ConfigValueException if the file cannot be read or parsed; the message includes the
      *     path
      */
-    static Map<String, JsonNode> read(Path file) throws ConfigValueException {
+    static Content read(Path file) throws ConfigValueException {
         JsonNode root;
+        boolean yaml = false;
         try {
             FileAccess.requireReadable(file);
             if (!Files.exists(file) || Files.isDirectory(file)) {
@@ -52,14 +67,15 @@ public final class ConfigFile {
                         "configuration file " + file + " is larger than 1 MiB");
             }
             String text = TextFile.decode(content);
-            root = isYaml(file) ? new YAMLMapper().readTree(text) : TomlTree.read(text);
+            yaml = isYaml(file, text);
+            root = yaml ? YamlTree.read(text) : TomlTree.read(text);
         } catch (JacksonException e) {
             String where = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
             throw new ConfigValueException(
                     "configuration file "
                             + file
                             + where
-                            + (isYaml(file) ? " is not valid YAML: " : " is not valid TOML: ")
+                            + (yaml ? " is not valid YAML: " : " is not valid TOML: ")
                             + e.getOriginalMessage());
         } catch (CharacterCodingException e) {
             throw new ConfigValueException("configuration file " + file + " is not UTF-8 text");
@@ -71,8 +87,8 @@ public final class ConfigFile {
                             + FileAccess.explain(e).orElse(e.toString()));
         }
         Map<String, JsonNode> values = new LinkedHashMap<>();
-        flatten("", root, values);
-        return values;
+        flatten(file, "", root, values);
+        return new Content(values, yaml);
     }
 
     /** Reads a file or a pipe, up to one byte beyond the limit. */
@@ -90,19 +106,29 @@ public final class ConfigFile {
         }
     }
 
-    /** Returns whether the file extension denotes YAML. JSON is a subset of YAML. */
-    static boolean isYaml(Path file) {
-        return file.toString().toLowerCase(Locale.ROOT).matches(".*\\.(ya?ml|json)");
+    /** Returns whether the extension or the first line denotes YAML. JSON is a subset of YAML. */
+    private static boolean isYaml(Path file, String text) {
+        return file.toString().toLowerCase(Locale.ROOT).matches(".*\\.(ya?ml|json)")
+                || text.lines()
+                        .map(String::strip)
+                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .findFirst()
+                        .filter(line -> YAML_START.matcher(line).lookingAt())
+                        .isPresent();
     }
 
-    private static void flatten(String prefix, JsonNode node, Map<String, JsonNode> values) {
+    private static void flatten(
+            Path file, String prefix, JsonNode node, Map<String, JsonNode> values)
+            throws ConfigValueException {
         for (Map.Entry<String, JsonNode> field : node.properties()) {
             String key = prefix.isEmpty() ? field.getKey() : prefix + "." + field.getKey();
             JsonNode value = field.getValue();
             if (value.isObject()) {
-                flatten(key, value, values);
-            } else {
-                values.put(key, value);
+                flatten(file, key, value, values);
+            } else if (!values.computeIfAbsent(key, first -> value).equals(value)) {
+                throw new ConfigValueException(
+                        "configuration file %s sets %s twice, to different values; remove one"
+                                .formatted(file, key));
             }
         }
     }

@@ -35,7 +35,7 @@ public final class ConfigSchema {
                     .notInFile()
                     .doc(
                             "Configuration file, in pd-server's TOML format or etcd's"
-                                    + " YAML format (.yml, .yaml, .json).")
+                                    + " YAML format.")
                     .register(LIST::add);
 
     static final ConfigKey<Boolean> CONFIG_CHECK =

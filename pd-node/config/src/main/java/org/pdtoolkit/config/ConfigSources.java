@@ -1,6 +1,5 @@
 package org.pdtoolkit.config;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -236,8 +235,8 @@ final class ConfigSources {
         Map<String, String> content = new LinkedHashMap<>();
         boolean yaml;
         try {
-            Path file = ConfigSchema.CONFIG.parse(name);
-            ConfigFile.read(file)
+            ConfigFile.Content file = ConfigFile.read(ConfigSchema.CONFIG.parse(name));
+            file.values()
                     .forEach(
                             (key, value) -> {
                                 if (UnimplementedOptions.isClusterSetting(key)) {
@@ -246,7 +245,7 @@ final class ConfigSources {
                                     content.put(key, ConfigFile.text(value));
                                 }
                             });
-            yaml = ConfigFile.isYaml(file);
+            yaml = file.yaml();
         } catch (ConfigValueException e) {
             problems.add(origin(ConfigSchema.CONFIG) + ": " + e.getMessage());
             return;
@@ -276,7 +275,8 @@ final class ConfigSources {
                 // A blank value selects the default, which may come from the environment.
                 if (text != null
                         && !(text.isBlank() && defaultVariables.find(option).isPresent())) {
-                    source.add(option, text, key + " in " + name);
+                    String value = yaml ? EtcdFileKeys.value(option, text) : text;
+                    source.add(option, value, key + " in " + name);
                 }
             }
         }
@@ -310,21 +310,14 @@ final class ConfigSources {
         }
     }
 
-    /**
-     * Adds the keys of an etcd YAML file. The keys equal etcd's flags, except that TLS and socket
-     * options are nested in sections.
-     */
+    /** Adds the keys of an etcd YAML file. */
     private static void addEtcdKeys(Map<String, String> content, String file, ConfigLayer source) {
         for (String key : List.copyOf(content.keySet())) {
-            String flag =
-                    key.replaceFirst("^client-transport-security\\.(?=allowed)", "client-cert-")
-                            .replaceFirst("^client-transport-security\\.", "")
-                            .replaceFirst("^peer-transport-security\\.(?=allowed)", "peer-cert-")
-                            .replaceFirst("^peer-transport-security\\.", "peer-")
-                            .replaceFirst("^socket-options\\.", "socket-");
+            String flag = EtcdFileKeys.flag(key);
             Optional<ConfigKey<?>> option = ConfigSchema.byFlag(flag);
             if (option.isPresent()) {
-                source.add(option.get(), content.remove(key), key + " in " + file);
+                String value = EtcdFileKeys.value(option.get(), content.remove(key));
+                source.add(option.get(), value, key + " in " + file);
             } else if (UnimplementedOptions.ofEtcdFlag(flag).isPresent()) {
                 String text = content.remove(key);
                 if (!text.isEmpty()) {
@@ -340,12 +333,7 @@ final class ConfigSources {
                 (key, text) -> {
                     Optional<Effect> effect = UnimplementedOptions.ofFileKey(key);
                     if (effect.isEmpty()) {
-                        warnings.add(
-                                "unknown key "
-                                        + key
-                                        + " in "
-                                        + file
-                                        + Suggestion.of(key, knownFileKeys()));
+                        reportUnknownKey(key, text, file);
                     } else if (effect.get() == Effect.IGNORED) {
                         int dot = key.indexOf('.');
                         String table = dot < 0 ? "" : "[" + key.substring(0, dot) + "] ";
@@ -361,6 +349,29 @@ final class ConfigSources {
                                 table
                                         + "ignored because not implemented: "
                                         + String.join(", ", keys)));
+    }
+
+    /** Refuses a known section or option of the wrong shape, whose settings would be lost. */
+    private void reportUnknownKey(String key, String text, String file) {
+        Set<String> known = knownFileKeys();
+        String parent = key.substring(0, Math.max(0, key.lastIndexOf('.')));
+        boolean inOption =
+                ConfigSchema.options().stream().anyMatch(o -> o.fileKeys().contains(parent))
+                        || ConfigSchema.byFlag(EtcdFileKeys.flag(parent)).isPresent();
+        if (isSection(key, known) && !text.isBlank()) {
+            problems.add(key + " in " + file + " is a section: expected keys in it, not a value");
+        } else if (inOption && !isSection(parent, known)) {
+            problems.add(
+                    "invalid key %s in %s: %s takes a value, not keys"
+                            .formatted(key, file, parent));
+        } else {
+            warnings.add("unknown key " + key + " in " + file + Suggestion.of(key, known));
+        }
+    }
+
+    private static boolean isSection(String key, Set<String> known) {
+        return EtcdFileKeys.SECTIONS.contains(key)
+                || known.stream().anyMatch(other -> other.startsWith(key + "."));
     }
 
     private static Set<String> knownFileKeys() {

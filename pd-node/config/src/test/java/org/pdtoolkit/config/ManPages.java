@@ -188,11 +188,19 @@ final class ManPages {
         page.line("pd-node.conf \\- configuration of pd-node");
         page.section("DESCRIPTION");
         page.text(
-                "\\fBpd-node --config\\fR \\fIFILE\\fR reads a UTF-8 TOML file of at"
-                        + " most 1 MiB. Configuration files of pd-server are accepted. Every key"
+                "\\fBpd-node --config\\fR \\fIFILE\\fR reads a UTF-8 file of at"
+                        + " most 1 MiB. It accepts the files of pd-server and of etcd. Every key"
                         + " can also be written at the top level under its flag name. An empty"
                         + " string leaves a key unset. Paths are relative to the working"
                         + " directory. Flags and environment variables override the file.");
+        page.text(
+                "The file is YAML if its name ends in .yml, .yaml or .json, or if it begins like"
+                        + " YAML or JSON, as with \"name: pd1\". Otherwise it is TOML. It is read"
+                        + " whole or refused: it must be one mapping, without two values for a"
+                        + " key, a value in place of a section, or the reverse. In YAML, as in"
+                        + " etcd, a number means nanoseconds for corrupt-check-time,"
+                        + " watch-progress-notify-interval, the grpc-keepalive keys and the times"
+                        + " in discovery-config.");
         page.text(
                 "Write durations as 500ms, 3s or 1m30s, and sizes as 1572864, 512KiB or"
                         + " 8GiB; KB, MB and GB are powers of 1024. Write a list as a"
