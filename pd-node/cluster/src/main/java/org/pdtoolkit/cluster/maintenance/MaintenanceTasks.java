@@ -1,13 +1,17 @@
 package org.pdtoolkit.cluster.maintenance;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.record.LenientJson;
 import org.pdtoolkit.kv.Compare;
+import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.PdKv;
@@ -28,7 +32,13 @@ public final class MaintenanceTasks {
      * @param startSeconds the Unix time at which the task started
      */
     public record Task(String type, String id, long startSeconds, String description) {
-        private Bytes encoded() {
+        /** Returns the path under which pd-server stores the JSON of a task. */
+        public static String pathOfType(String type) {
+            return "maintenance/" + type;
+        }
+
+        /** Returns the JSON, which is the same for pd-node and pd-server. */
+        public Bytes encoded() {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("type", type);
             json.put("id", id);
@@ -37,13 +47,36 @@ public final class MaintenanceTasks {
             return JsonTree.encode(json);
         }
 
-        private static Task decoded(KeyValue stored) {
-            Map<?, ?> json = (Map<?, ?>) JsonTree.parse(stored.value());
-            return new Task(
-                    (String) json.get("type"),
-                    (String) json.get("id"),
-                    (Long) json.get("start_timestamp"),
-                    (String) json.get("description"));
+        /**
+         * Returns the task that a record names, or empty if there is no such record. The record
+         * holds the JSON, or pd-server's lock {@code TYPE/ID}. A move by release 0.9.0 or earlier
+         * has left either form in the other program's record.
+         *
+         * @param records returns the value at a path, or null
+         */
+        public static Optional<Task> read(String path, Function<String, Bytes> records) {
+            return Optional.ofNullable(records.apply(path))
+                    .map(value -> decoded(value).orElseGet(() -> ofLock(value.toUtf8(), records)));
+        }
+
+        private static Task ofLock(String lock, Function<String, Bytes> records) {
+            String[] parts = lock.split("/", 2);
+            Task bare = new Task(parts[0], parts.length > 1 ? parts[1] : "", 0, "");
+            return Optional.ofNullable(records.apply(pathOfType(bare.type)))
+                    .flatMap(Task::decoded)
+                    .filter(task -> task.type.equals(bare.type) && task.id.equals(bare.id))
+                    .orElse(bare);
+        }
+
+        private static Optional<Task> decoded(Bytes value) {
+            if (LenientJson.parse(value).value() instanceof Map<?, ?> json
+                    && json.get("type") instanceof String type
+                    && json.get("id") instanceof String id) {
+                long start = json.get("start_timestamp") instanceof Long seconds ? seconds : 0;
+                String description = json.get("description") instanceof String text ? text : "";
+                return Optional.of(new Task(type, id, start, description));
+            }
+            return Optional.empty();
         }
     }
 
@@ -56,12 +89,28 @@ public final class MaintenanceTasks {
     }
 
     public CompletableFuture<Optional<Task>> running() {
-        return stored().thenApply(found -> found.map(Task::decoded));
+        return stored().thenApply(MaintenanceTasks::task);
     }
 
-    private CompletableFuture<Optional<KeyValue>> stored() {
-        return kv.read(Op.Range.of(kv.key(KeyPath.MAINTENANCE_TASK)))
-                .thenApply(found -> Optional.ofNullable(found.first()));
+    /** Reads the records of all tasks, by path. */
+    private CompletableFuture<Map<String, KeyValue>> stored() {
+        Bytes prefix = kv.key(Task.pathOfType(""));
+        return kv.read(Op.Range.of(KeyRange.prefix(prefix)))
+                .thenApply(
+                        found -> {
+                            Map<String, KeyValue> records = new HashMap<>();
+                            for (KeyValue record : found.pairs()) {
+                                String type = record.key().toUtf8().substring(prefix.size());
+                                records.put(Task.pathOfType(type), record);
+                            }
+                            return records;
+                        });
+    }
+
+    private static Optional<Task> task(Map<String, KeyValue> records) {
+        return Task.read(
+                KeyPath.MAINTENANCE_TASK,
+                path -> records.containsKey(path) ? records.get(path).value() : null);
     }
 
     /** Starts a task and returns empty. If a task is already running, returns that task instead. */
@@ -86,18 +135,21 @@ public final class MaintenanceTasks {
     public CompletableFuture<Optional<Task>> end(String type, String id) {
         return stored().thenCompose(
                         found -> {
-                            Optional<Task> task = found.map(Task::decoded);
+                            Optional<Task> task = task(found);
                             return task.filter(t -> t.type().equals(type) && t.id().equals(id))
-                                    .map(t -> delete(found.get()).thenApply(done -> task))
+                                    .map(t -> delete(found).thenApply(done -> task))
                                     .orElseGet(() -> CompletableFuture.completedFuture(task));
                         });
     }
 
     /** Deletes the task, unless the record has changed since it was read. */
-    private CompletableFuture<?> delete(KeyValue stored) {
+    private CompletableFuture<?> delete(Map<String, KeyValue> records) {
+        KeyValue stored = records.get(KeyPath.MAINTENANCE_TASK);
         return kv.write(
                 Op.Txn.when(
                         List.of(Compare.modRevision(stored.key(), stored.modRevision())),
-                        List.of(Op.Delete.of(stored.key()))));
+                        records.values().stream()
+                                .<Op>map(record -> Op.Delete.of(record.key()))
+                                .toList()));
     }
 }

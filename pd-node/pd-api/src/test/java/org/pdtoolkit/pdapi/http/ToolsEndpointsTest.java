@@ -12,6 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
 import org.pdtoolkit.cluster.access.TidbCallers;
@@ -20,6 +23,7 @@ import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
 import org.pdtoolkit.cluster.maintenance.RestoreMarkers;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.cluster.support.ScriptedPlacement;
+import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -181,6 +185,28 @@ class ToolsEndpointsTest {
                 "",
                 "200 \"Maintenance task deleted successfully.\"");
         answers("DELETE v2/maintenance/upgrade/t1", "", none);
+    }
+
+    /** A move by 0.9.0 has left pd-server's lock, and its JSON unless the type is "task". */
+    @ParameterizedTest
+    @CsvSource({"tikv, 5, kernel", "task, 0, ''"})
+    void aTaskInPdServersFormCanBeShownAndEnded(String type, long start, String description) {
+        String task =
+                "{\"type\":\"%s\",\"id\":\"7\",\"start_timestamp\":%d,\"description\":\"%s\"}"
+                        .formatted(type, start, description);
+        store("maintenance/" + type, task);
+        store("maintenance/task", type + "/7");
+
+        answers("GET v2/maintenance", "", "200 [" + task + "]");
+        assertTrue(answer("PUT v2/maintenance/other/8", "").startsWith("409"));
+        assertTrue(answer("DELETE v2/maintenance/" + type + "/7", "").startsWith("200"));
+        assertEquals(0, kv.read(Op.Range.of(kv.key("maintenance/" + type))).join().count());
+        assertTrue(answer("PUT v2/maintenance/other/8", "").startsWith("200"));
+    }
+
+    private void store(String path, String value) {
+        Op put = Op.Put.of(kv.key(path), Bytes.utf8(value));
+        kv.write(Op.Txn.when(List.of(), List.of(put))).join();
     }
 
     @Test

@@ -189,7 +189,7 @@ public final class KeyPath {
     /** The running maintenance task, as JSON. */
     public static final String MAINTENANCE_TASK = "maintenance/task";
 
-    /** The path under which pd-server stores the value of {@link #MAINTENANCE_TASK}. */
+    /** pd-server's lock for a {@link #MAINTENANCE_TASK}, with the text {@code TYPE/ID}. */
     public static final String PD_SERVER_MAINTENANCE_TASK = "maintenance/maintenance_lock";
 
     /**

@@ -40,8 +40,7 @@ record FromPdServer(Map<Long, Long> newIds, Consumer<String> warnings)
         }
         translateTemporarySettings(records, keys, meta.leases());
         movePriorities(records, keys);
-        records.move(
-                keys.of(KeyPath.PD_SERVER_MAINTENANCE_TASK), keys.of(KeyPath.MAINTENANCE_TASK));
+        new MaintenanceTaskRecords(records, keys).fromPdServer();
         ConfigDocument stored = ConfigDocument.of(records.value(keys.of(KeyPath.CONFIG)));
         stored.problems().forEach(warnings);
         ConfigDocument config = new ReleaseScheduling(records, keys).fromRelease(stored);

@@ -77,8 +77,7 @@ record ToPdServer(Optional<PdRelease> target, Consumer<String> warnings)
         translateTemporarySettings(records, keys, meta.leases());
         endLocalTso(records, keys);
         dropStoreMaintenance(records, keys);
-        records.move(
-                keys.of(KeyPath.MAINTENANCE_TASK), keys.of(KeyPath.PD_SERVER_MAINTENANCE_TASK));
+        new MaintenanceTaskRecords(records, keys).toPdServer(warnings);
         if (records.under(keys.members()).stream()
                 .anyMatch(record -> KeyPath.isLeaderPriority(record.key()))) {
             warnings.accept(

@@ -115,7 +115,9 @@ public final class SnapshotManPage extends CommandManPage {
                 "Settings with a TTL",
                 "Translated in both directions. The TTL counts from the snapshot's last"
                         + " timestamp; a snapshot of pd\\-server has only the full TTL.");
-        item("Balance\\-range jobs, the maintenance task", "Kept in both directions.");
+        item(
+                "Balance\\-range jobs, the maintenance task",
+                "Kept in both directions. pd\\-server before 8.5.7 ignores the task.");
         item(
                 "Leader priorities",
                 "\\fBrestore\\fR gives each priority to the new member with the same name. After"

@@ -17,6 +17,9 @@ import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
@@ -158,20 +161,74 @@ class TranslationTest {
     }
 
     @Test
-    void rangeJobsAndTheMaintenanceTaskTakeTheirOtherForm() throws IOException {
+    void rangeJobsTakeTheirOtherForm() throws IOException {
         Bytes jobs = KEYS.of("scheduler_config/balance-range-scheduler");
         put(jobs, "{\"jobs\":[{\"job-id\":3}]}");
-        put(KEYS.of("maintenance/task"), "task");
 
         Path converted = convert();
         assertEquals("[{\"job-id\":3}]", latest(converted).apply(jobs).value().toUtf8());
         assertEquals(2, latest(converted).apply(jobs).version());
-        assertNull(latest(converted).apply(KEYS.of("maintenance/task")));
-        assertNotNull(latest(converted).apply(KEYS.of("maintenance/maintenance_lock")));
+    }
 
-        Function<Bytes, KeyValue> back = latest(restore(converted));
-        assertEquals("task", back.apply(KEYS.of("maintenance/task")).value().toUtf8());
-        assertNull(back.apply(KEYS.of("maintenance/maintenance_lock")));
+    private static String task(String type) {
+        return "{\"type\":\"%s\",\"id\":\"7\",\"start_timestamp\":5,\"description\":\"d\"}"
+                .formatted(type);
+    }
+
+    /** Returns the live records under maintenance/ that the tests write, by name. */
+    private Map<String, String> taskRecords(Path snapshot) throws IOException {
+        Function<Bytes, KeyValue> latest = latest(snapshot);
+        Map<String, String> found = new HashMap<>();
+        for (String name : List.of("maintenance_lock", "task", "tikv", "stale")) {
+            KeyValue record = latest.apply(KEYS.of("maintenance/" + name));
+            if (record != null) {
+                found.put(name, record.value().toUtf8());
+            }
+        }
+        return found;
+    }
+
+    /** A move by 0.9.0 has left pd-server's lock in pd-node's record. */
+    @ParameterizedTest
+    @CsvSource({"tikv, false", "task, false", "tikv, true"})
+    void aMaintenanceTaskTakesEachProgramsForm(String type, boolean moved) throws IOException {
+        put(KEYS.of("maintenance/stale"), task("stale"));
+        put(KEYS.of("maintenance/task"), moved ? type + "/7" : task(type));
+        if (moved) {
+            put(KEYS.of("maintenance/" + type), task(type));
+        }
+
+        Path converted = convert();
+        assertEquals(
+                Map.of("maintenance_lock", type + "/7", type, task(type)), taskRecords(converted));
+        assertEquals(Map.of("task", task(type)), taskRecords(restore(converted)));
+    }
+
+    /** The way back of 0.9.0 has left the JSON in pd-server's lock. */
+    @Test
+    void aLockThatHoldsTheJsonIsRead() {
+        PdRecords records = new PdRecords();
+        Bytes lock = KEYS.of("maintenance/maintenance_lock");
+        records.observe(new KeyValue(lock, Bytes.utf8(task("tikv")), 1, 1, 1, 0));
+
+        new MaintenanceTaskRecords(records, KEYS).fromPdServer();
+        assertEquals(
+                List.of(
+                        EtcdHistoryDecoder.deletion(lock, 2),
+                        new KeyValue(
+                                KEYS.of("maintenance/task"), Bytes.utf8(task("tikv")), 2, 2, 1, 0)),
+                records.changes(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"maintenance_lock", "a/b", ".."})
+    void aTaskThatPdServerCouldNotEndIsDropped(String type) throws IOException {
+        put(KEYS.of("maintenance/task"), task(type));
+        Path output = directory.resolve("task.db");
+
+        String warnings = tryConvert(output).err();
+        assertTrue(warnings.contains("task " + type + "/7 is dropped"), warnings);
+        assertEquals(Map.of(), taskRecords(output));
     }
 
     @Test
