@@ -25,6 +25,9 @@ public final class ShellCommands {
     private static final Pattern HOST =
             Pattern.compile("https?://(?:(\\w[\\w.-]*)|\\[([0-9a-fA-F:]+)])(?::\\d+)?(?:/.*)?");
 
+    /** A shell word as {@link #quoted} writes it. */
+    private static final String WORD = "(?:'[^']*'|\\\\'|[^\\s'])+";
+
     private final List<String> prefix = new ArrayList<>(List.of("pdctl"));
 
     /** Repeats the connection flags of the call, so that a command reaches the same cluster. */
@@ -51,6 +54,16 @@ public final class ShellCommands {
         }
         all.addAll(List.of(arguments));
         return all.stream().map(ShellCommands::quoted).collect(Collectors.joining(" "));
+    }
+
+    /** Returns a command of {@link #pdctl} that ends in the given words, for other addresses. */
+    public static String redirected(String command, String words, List<String> endpoints) {
+        String flags = command.substring(0, command.length() - words.length() - 1);
+        return flags.replaceFirst("^(pdctl(?: --context " + WORD + ")?) -u " + WORD, "$1")
+                + " -u "
+                + quoted(String.join(",", endpoints))
+                + " "
+                + words;
     }
 
     /** Returns the host of a URL, or an empty string if it has none that is safe to pass to ssh. */

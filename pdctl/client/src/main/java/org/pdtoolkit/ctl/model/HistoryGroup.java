@@ -246,4 +246,31 @@ public record HistoryGroup(List<MemberReport> reports) {
         }
         return damage;
     }
+
+    /** Returns the members whose memory may hold the only copy of their data, sorted by name. */
+    public List<OnlyCopy> onlyCopies() {
+        if (hasQuorum()) {
+            return List.of();
+        }
+        // A member may respond at several addresses.
+        Map<String, OnlyCopy> copies = new TreeMap<>();
+        for (MemberReport report : reports) {
+            String damage = report.identity().storageDamage();
+            if (!damage.isEmpty() && !report.blank()) {
+                // A member that rejects the status call reports only its commit index.
+                long applied = report.status().appliedIndex();
+                long index = applied > 0 ? applied : report.status().commitIndex();
+                String source =
+                        members().stream()
+                                .filter(report::isOf)
+                                .findFirst()
+                                .flatMap(this::reportOf)
+                                .orElse(report)
+                                .source();
+                copies.putIfAbsent(
+                        nameOf(report), new OnlyCopy(nameOf(report), source, index, damage));
+            }
+        }
+        return List.copyOf(copies.values());
+    }
 }

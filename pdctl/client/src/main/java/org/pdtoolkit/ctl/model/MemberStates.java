@@ -22,6 +22,7 @@ import org.pdtoolkit.ctl.model.MemberReport.Listed;
  * @param foreign the members of other histories that respond at a given or stored address
  * @param refusals see {@link HistoryGroup#refusals}
  * @param storageDamage see {@link HistoryGroup#storageDamage}
+ * @param onlyCopies see {@link HistoryGroup#onlyCopies}; includes those of the other histories
  * @param leaderLoad see {@link HistoryGroup#leaderLoad}
  * @param newVoters see {@link HistoryGroup#newVoters}
  */
@@ -31,6 +32,7 @@ public record MemberStates(
         List<HistoryGroup> foreign,
         List<String> refusals,
         Map<String, String> storageDamage,
+        List<OnlyCopy> onlyCopies,
         Optional<MemberIdentity.RegionLoad> leaderLoad,
         Map<String, Long> newVoters) {
 
@@ -142,7 +144,15 @@ public record MemberStates(
             boolean hasQuorum,
             List<HistoryGroup> foreign,
             List<String> refusals) {
-        this(members, hasQuorum, foreign, refusals, Map.of(), Optional.empty(), Map.of());
+        this(
+                members,
+                hasQuorum,
+                foreign,
+                refusals,
+                Map.of(),
+                List.of(),
+                Optional.empty(),
+                Map.of());
     }
 
     /** Creates the states of members whose quorum was not checked. */
@@ -183,8 +193,14 @@ public record MemberStates(
                 foreign,
                 chosen.refusals(),
                 chosen.storageDamage(),
+                groups.stream().flatMap(group -> group.onlyCopies().stream()).toList(),
                 chosen.leaderLoad(),
                 chosen.newVoters());
+    }
+
+    /** Returns the only copy that runs under the member's name, in whichever history. */
+    public Optional<OnlyCopy> onlyCopyOf(Member member) {
+        return onlyCopies.stream().filter(copy -> copy.name().equals(member.name())).findFirst();
     }
 
     /** Returns the seconds until a running TiDB knows one of these voters; 0 if it does. */

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.ctl.model.OnlyCopy;
 
 /** Builds the shell commands of next steps. */
 final class Commands {
@@ -24,6 +25,12 @@ final class Commands {
     /** See {@link ShellCommands#pdctl}. */
     String pdctl(String words, String... arguments) {
         return shell.pdctl(words, arguments);
+    }
+
+    /** Returns the command that saves a snapshot of this very member. */
+    String save(OnlyCopy copy) {
+        String words = "snapshot save --allow-stale " + copy.file();
+        return ShellCommands.redirected(pdctl(words), words, List.of(copy.address()));
     }
 
     /** Returns the command that a step of the server ends in, if any. */

@@ -32,7 +32,7 @@ final class MembershipChecks {
     private static final String CHECK_PEER_URLS =
             "check that the members can reach each other's peer URLs, and read their logs";
 
-    private static final String DAMAGE_FIRST = "follow the step of the check data-dir";
+    static final String DAMAGE_FIRST = "follow the step of the check data-dir";
 
     private final ClusterView cluster;
     private final MemberStates states;
@@ -105,7 +105,9 @@ final class MembershipChecks {
         for (Member member : silent) {
             CtlException failure = member.failure();
             String finding = "no response from " + member.name() + ": " + failure.getMessage();
-            if (isUp(member)) {
+            if (states.onlyCopyOf(member).isPresent()) {
+                report.failed(PORTS, finding, DAMAGE_FIRST);
+            } else if (isUp(member)) {
                 report.failed(
                         PORTS,
                         finding,

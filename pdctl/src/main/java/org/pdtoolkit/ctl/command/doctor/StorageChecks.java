@@ -12,8 +12,10 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.cli.CheckReport.Verdict;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.Metrics;
+import org.pdtoolkit.ctl.model.OnlyCopy;
 import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.text.Sizes;
 
@@ -22,6 +24,8 @@ final class StorageChecks {
     private static final String ALARMS = "alarms";
     private static final String QUOTA = "quota";
     private static final String DATA_DIR = "data-dir";
+    private static final String HAS_LEFT =
+            " has left the cluster, because its storage is damaged: ";
     private static final String STOP = "sudo systemctl stop pd-node@NAME";
     private static final String REPAIR =
             "sudo -u pd-node pd-node storage repair /var/lib/pd-node/NAME"
@@ -55,34 +59,30 @@ final class StorageChecks {
 
     /** Reports the members with damaged storage. Call first, because that causes other findings. */
     void damage() {
-        for (Member member : cluster.states().members()) {
-            String cause = cluster.states().storageDamage().get(member.id());
-            if (cause == null) {
-                continue;
-            }
-            String finding =
-                    member.label()
-                            + " has left the cluster, because its storage is damaged: "
-                            + cause;
-            if (cluster.states().hasQuorum()) {
-
+        MemberStates states = cluster.states();
+        for (OnlyCopy copy : states.onlyCopies()) {
+            report.failed(
+                    DATA_DIR,
+                    copy.name() + HAS_LEFT + copy.damage(),
+                    "save a snapshot before any restart of "
+                            + copy.name()
+                            + ", whose memory may hold the only copy",
+                    commands.save(copy),
+                    commands.pdctl("recover"));
+        }
+        for (Member member : states.members()) {
+            String cause = states.storageDamage().get(member.id());
+            if (cause != null && states.onlyCopyOf(member).isEmpty()) {
                 report.add(
                         DATA_DIR,
                         Verdict.FAILED,
-                        finding,
+                        member.label() + HAS_LEFT + cause,
                         "find the cause, then replace the data of "
                                 + member.label()
                                 + " with a copy from the others",
-                        Commands.onHost(member, STOP, REPAIR, START));
-            } else {
-                report.failed(
-                        DATA_DIR,
-                        finding,
-                        "save a snapshot before any restart of "
-                                + member.label()
-                                + ", whose memory may hold the only copy",
-                        commands.pdctl("snapshot save --allow-stale", "pd.snapshot"),
-                        commands.pdctl("recover"));
+                        states.hasQuorum()
+                                ? Commands.onHost(member, STOP, REPAIR, START)
+                                : List.of(commands.pdctl("recover")));
             }
         }
     }
@@ -243,6 +243,11 @@ final class StorageChecks {
                             + effect,
                     "clear the alarm",
                     disarm);
+        } else if (cluster.states().onlyCopyOf(member.get()).isPresent()) {
+            report.failed(
+                    ALARMS,
+                    "the CORRUPT alarm is raised for " + member.get().label() + effect,
+                    MembershipChecks.DAMAGE_FIRST);
         } else if (!cluster.runs(ServerProgram.PD_NODE)) {
             String name = member.get().label();
             report.failed(

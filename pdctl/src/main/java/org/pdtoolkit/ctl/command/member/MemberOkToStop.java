@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -24,6 +25,7 @@ import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
 import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.OnlyCopy;
 import org.pdtoolkit.ctl.model.PeerLinks;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
@@ -70,7 +72,8 @@ final class MemberOkToStop implements TableView {
                         "While a TiDB runs, one of the remaining voters must have been a voter for"
                                 + " 65 s. The answer is also no if a member could not"
                                 + " come back with"
-                                + " the TLS files on its disk.")
+                                + " the TLS files on its disk, or if its storage is damaged and"
+                                + " its memory may hold the only copy.")
                 .example(EXAMPLE, "pdctl member ok-to-stop pd4 pd5");
     }
 
@@ -206,7 +209,15 @@ final class MemberOkToStop implements TableView {
     }
 
     boolean safe() {
-        return unusableFiles.isEmpty() && keepsQuorum() && states.secondsUntilKnown(staying()) == 0;
+        return onlyCopy().isEmpty()
+                && unusableFiles.isEmpty()
+                && keepsQuorum()
+                && states.secondsUntilKnown(staying()) == 0;
+    }
+
+    /** The quorum may be that of another cluster, which lacks the data of a member to stop. */
+    private Optional<OnlyCopy> onlyCopy() {
+        return states.onlyCopies().stream().filter(copy -> names.contains(copy.name())).findFirst();
     }
 
     private boolean keepsQuorum() {
@@ -222,6 +233,10 @@ final class MemberOkToStop implements TableView {
 
     String message() {
         String subject = (safe() ? "ok" : "not ok") + " to stop " + String.join(", ", names);
+        if (onlyCopy().isPresent()) {
+            return "%s: the storage of %s is damaged, and its memory may hold the only copy"
+                    .formatted(subject, onlyCopy().get().name());
+        }
         if (!states.hasQuorum()) {
             return subject + ": PD has no quorum now";
         }
@@ -251,6 +266,9 @@ final class MemberOkToStop implements TableView {
     }
 
     private String hint() {
+        if (onlyCopy().isPresent()) {
+            return "'pdctl recover' prints the steps that save it";
+        }
         if (keepsQuorum() && !unusableFiles.isEmpty()) {
             return "correct the TLS files of " + String.join(", ", unusableFiles.keySet());
         }

@@ -32,6 +32,9 @@ public sealed interface Action {
     /** Runs {@code storage repair} for a stopped member, against the given client URLs. */
     record Repair(Unit unit, List<String> endpoints) implements Action {}
 
+    /** Saves a snapshot of the member at a client URL, even if it has no quorum. */
+    record Save(String endpoint, String file) implements Action {}
+
     /** Verifies a snapshot file. */
     record CheckBackup(String file) implements Action {}
 

@@ -25,9 +25,6 @@ public record ActionCommands(
 
     private static final String FORCE = "PD_NODE_FORCE_NEW_CLUSTER";
 
-    /** A shell word as {@link ShellCommands#quoted} writes it. */
-    private static final String WORD = "(?:'[^']*'|\\\\'|[^\\s'])+";
-
     List<String> of(Action action) {
         return program == ServerProgram.PD_SERVER
                 ? PdServerCommands.of(action, pdctl).orElseGet(() -> forPdNode(action))
@@ -54,6 +51,9 @@ public record ActionCommands(
             return force(force.unit(), force.tag());
         } else if (action instanceof Action.Repair repair) {
             return List.of(clearForce(repair.unit()), repair(repair));
+        } else if (action instanceof Action.Save save) {
+            String command = pdctlAt(List.of(save.endpoint()), "snapshot save --allow-stale");
+            return List.of(command + " " + quoted(save.file()));
         } else if (action instanceof Action.CheckBackup backup) {
             return List.of("pd-node snapshot status " + quoted(backup.file()));
         } else if (action instanceof Action.Restore restore) {
@@ -72,12 +72,7 @@ public record ActionCommands(
 
     /** Returns a pdctl command with the user's connection flags, but with other addresses. */
     private String pdctlAt(List<String> endpoints, String words) {
-        String command = pdctl.apply(words);
-        String flags = command.substring(0, command.length() - words.length() - 1);
-        return flags.replaceFirst("^(pdctl(?: --context " + WORD + ")?) -u " + WORD, "$1")
-                + RecoverOptions.flag("-u", String.join(",", endpoints))
-                + " "
-                + words;
+        return ShellCommands.redirected(pdctl.apply(words), words, endpoints);
     }
 
     private static String on(Unit unit, String script) {

@@ -66,6 +66,7 @@ record Cluster(HistoryGroup group, List<Node> nodes, Service service) {
                         .orElse(List.of()),
                 report.filter(r -> !r.blank()).map(r -> observed(r, seen).log()).orElse(null),
                 running.isPresent() ? Evidence.RUNNING : silence.evidence(),
+                group.storageDamage().containsKey(listed.id()),
                 running.map(r -> r.failure() == null ? "" : r.failure().getMessage())
                         .orElse(silence.message()));
     }
@@ -156,8 +157,9 @@ record Cluster(HistoryGroup group, List<Node> nodes, Service service) {
     /** Returns false only if the members that respond show that the cluster does not serve. */
     boolean mayServe() {
         return hasQuorum()
-                || !group.blank() && !nodes.isEmpty() && reachableVoters() >= quorum()
+                || !group.blank() && !nodes.isEmpty() && intactVoters() >= quorum()
                 || nodes.stream()
+                        .filter(node -> !node.damaged())
                         .anyMatch(n -> n.role() == Role.UNCONFIRMED || n.role() == Role.UNKNOWN);
     }
 
@@ -278,8 +280,9 @@ record Cluster(HistoryGroup group, List<Node> nodes, Service service) {
         return voters().size() / 2 + 1;
     }
 
-    long reachableVoters() {
-        return voters().stream().filter(Node::reachable).count();
+    /** Returns the number of voters that respond and can take part in a quorum. */
+    long intactVoters() {
+        return voters().stream().filter(node -> node.reachable() && !node.damaged()).count();
     }
 
     static String names(List<Node> nodes) {
@@ -288,7 +291,7 @@ record Cluster(HistoryGroup group, List<Node> nodes, Service service) {
 
     /** Returns the running members that have left the cluster because of damaged storage. */
     List<Node> damaged() {
-        return nodes.stream().filter(node -> group.storageDamage().containsKey(node.id())).toList();
+        return nodes.stream().filter(Node::damaged).toList();
     }
 
     /** Returns the peer URLs of the members that have started, by name. */
@@ -297,6 +300,11 @@ record Cluster(HistoryGroup group, List<Node> nodes, Service service) {
         group.members().stream()
                 .filter(member -> !member.name().isEmpty() && !member.peerUrls().isEmpty())
                 .forEach(member -> urls.putIfAbsent(member.name(), member.peerUrls()));
+        // The list lacks them if it is read over HTTP, and is outdated if a member has moved.
+        group.reports().stream()
+                .map(MemberReport::identity)
+                .filter(own -> !own.name().isEmpty() && !own.peerUrls().isEmpty())
+                .forEach(own -> urls.put(own.name(), own.peerUrls()));
         return urls;
     }
 }

@@ -14,6 +14,7 @@ import org.pdtoolkit.ctl.model.NoResponse.Evidence;
  * @param movedTo the member's configured peer URLs if they differ from the stored ones
  * @param log {@code null} if the member has no data, or is unreachable and was not inspected
  * @param evidence whether a process runs at the member's addresses
+ * @param damaged whether the member runs, but has left the cluster because of damaged storage
  * @param problem why the member is unreachable or its role unknown; otherwise empty
  */
 record Node(
@@ -25,6 +26,7 @@ record Node(
         List<String> movedTo,
         Log log,
         Evidence evidence,
+        boolean damaged,
         String problem) {
 
     String name() {
@@ -45,7 +47,7 @@ record Node(
 
     /** Returns whether the member may be running in a state that pdctl cannot read. */
     boolean unverified() {
-        return role == Role.UNKNOWN || !reachable() && evidence == Evidence.RUNNING;
+        return role == Role.UNKNOWN && !damaged || !reachable() && evidence == Evidence.RUNNING;
     }
 
     String state() {

@@ -156,7 +156,11 @@ public final class Plan implements View {
 
     /** Sets the members that the check of the steps waits for. */
     void check(List<Unit> rejoin) {
-        next = new RecoverOptions(List.of(), List.of(), rejoin, null, Map.of());
+        check(new RecoverOptions(List.of(), List.of(), rejoin, null, Map.of()));
+    }
+
+    void check(RecoverOptions options) {
+        next = options;
     }
 
     private String check() {

@@ -31,12 +31,17 @@ record QuorumSteps(
     void add() {
         if (cluster.reachable().isEmpty() && foreign.isEmpty()) {
             plan.found(Situation.NO_MEMBER_RESPONDS, "No member responds.");
+        } else if (!cluster.damaged().isEmpty()) {
+            plan.found(
+                    Situation.PD_QUORUM_LOST,
+                    "PD has no quorum, and the storage of %s is damaged."
+                            .formatted(Cluster.names(cluster.damaged())));
         } else {
             plan.found(
                     Situation.PD_QUORUM_LOST,
                     "PD has lost its quorum: %d of %d voters respond, and %d are needed."
                             .formatted(
-                                    cluster.reachableVoters(),
+                                    cluster.intactVoters(),
                                     cluster.voters().size(),
                                     cluster.quorum()));
         }
@@ -51,13 +56,24 @@ record QuorumSteps(
                             + " have changed. If other members have moved too, pass their new"
                             + " addresses to pdctl, which knows only the old ones.");
         }
-        Node survivor = newest(cluster.nodes()).orElse(null);
         if (cluster.history().isPendingRestore()) {
             plan.warn(
                     "The restore has not had a leader yet. If it was interrupted, repeat it with"
                             + " --backup and --initial-cluster.");
         }
-        long possible = cluster.voters().stream().filter(node -> !isLost(node)).count();
+        addSteps();
+    }
+
+    private void addSteps() {
+        Node intact =
+                newest(cluster.nodes().stream().filter(node -> !node.damaged()).toList())
+                        .orElse(null);
+        Optional<RescueSteps> rescue = RescueSteps.of(cluster, intact, plan);
+        String survivor =
+                rescue.map(steps -> steps.copy().name())
+                        .orElse(intact == null ? null : intact.name());
+        long possible =
+                cluster.voters().stream().filter(node -> !isLost(node) && !node.damaged()).count();
         List<Node> unread =
                 cluster.unreachable().stream()
                         .filter(node -> node.log() == null && !isLost(node))
@@ -74,8 +90,10 @@ record QuorumSteps(
                             + ", which --lost does not name. Start every member that can return:",
                     start(unread));
             offerLost(survivor);
+        } else if (rescue.isPresent()) {
+            rescue.get().add(foreign, options);
         } else {
-            force(survivor);
+            force(intact);
         }
     }
 
@@ -126,7 +144,8 @@ record QuorumSteps(
 
     private void requireValidLost() {
         for (String name : options.lost()) {
-            if (cluster.unreachable().stream().noneMatch(node -> node.name().equals(name))) {
+            if (Stream.concat(cluster.unreachable().stream(), cluster.damaged().stream())
+                    .noneMatch(node -> node.name().equals(name))) {
                 boolean responds =
                         cluster.reachable().stream().anyMatch(node -> node.name().equals(name));
                 throw CtlException.usage(
@@ -140,13 +159,13 @@ record QuorumSteps(
         }
     }
 
-    private void bringBack(Node survivor) {
+    private void bringBack(String survivor) {
         List<Node> down = cluster.voters().stream().filter(node -> !node.reachable()).toList();
         List<Node> replaced = down.stream().filter(node -> foreign.contains(node.unit())).toList();
         plan.act(
                 State.NEXT,
                 "Bring back "
-                        + (cluster.quorum() - cluster.reachableVoters())
+                        + (cluster.quorum() - cluster.intactVoters())
                         + " of "
                         + Cluster.names(down)
                         + ", which loses nothing. "
@@ -177,13 +196,13 @@ record QuorumSteps(
         return actions;
     }
 
-    private void offerLost(Node survivor) {
+    private void offerLost(String survivor) {
         List<String> lost = cluster.unreachable().stream().map(Node::name).toList();
         plan.act(
                 State.OTHERWISE,
                 "Only if they cannot return, declare them lost. The cluster can then continue"
                         + " from %1$s, without the writes that %1$s has not received:"
-                                .formatted(survivor.name()),
+                                .formatted(survivor),
                 List.of(new Action.Rerun(options.withLost(lost))));
     }
 

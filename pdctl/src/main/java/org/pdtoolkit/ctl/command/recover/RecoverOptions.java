@@ -207,6 +207,11 @@ public record RecoverOptions(
         return new RecoverOptions(lost, inspected, rejoin, file, members);
     }
 
+    /** Returns the options for a backup that is newer than the inspected directories. */
+    RecoverOptions forRestoreOf(String file, Map<String, List<String>> members) {
+        return new RecoverOptions(lost, List.of(), List.of(), file, members);
+    }
+
     /** Returns the options as flags, each with a leading space. */
     String flags() {
         StringBuilder flags = new StringBuilder();

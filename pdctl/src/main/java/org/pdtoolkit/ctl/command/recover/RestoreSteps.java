@@ -48,6 +48,11 @@ record RestoreSteps(Observations seen, List<Cluster> blank, RecoverOptions optio
         }
         List<String> undeclared =
                 hosts(Evidence.UNKNOWN).stream().filter(host -> !isLost(host)).toList();
+        if (options.backup() != null
+                && !(undeclared.isEmpty() && hosts(Evidence.RUNNING).isEmpty())) {
+            // The restore is only postponed, so the check must still name the backup.
+            plan.check(options);
+        }
         if (!hosts(Evidence.RUNNING).isEmpty()) {
             plan.note(Finding.UNVERIFIED_MEMBERS);
             plan.act(
@@ -135,6 +140,21 @@ record RestoreSteps(Observations seen, List<Cluster> blank, RecoverOptions optio
                 List.of(new Action.Rerun(options.withBackup("pd.snapshot", guessed))));
     }
 
+    /** A damaged member has closed its peer port, so only its client URL shows that it runs. */
+    private void warnOfUnaskedHosts() {
+        for (Unit unit : restored()) {
+            if (!running().contains(unit)
+                    && !hosts(Evidence.values()).contains(unit.host())
+                    && !isLost(unit.host())) {
+                plan.warn(
+                        ("pdctl knows no client URL of %1$s on %2$s. If %1$s still runs, its memory"
+                                        + " may hold newer data: do not stop it, and run recover"
+                                        + " with its address.")
+                                .formatted(unit.name(), unit.host()));
+            }
+        }
+    }
+
     private void restore() {
         // A new token gives a new Raft cluster id, so that an old member cannot take part.
         String token = "restored-" + plan.tag();
@@ -146,6 +166,7 @@ record RestoreSteps(Observations seen, List<Cluster> blank, RecoverOptions optio
         plan.warn(
                 "Rules, settings and keyspaces return to their values in the backup. If they"
                         + " changed since, stop TiKV and its clients first.");
+        warnOfUnaskedHosts();
         List<Unit> stopped =
                 restored().stream()
                         .filter(unit -> !running().contains(unit) && !isLost(unit.host()))

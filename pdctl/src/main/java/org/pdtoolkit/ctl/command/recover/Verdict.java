@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.recover;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +12,6 @@ import org.pdtoolkit.ctl.command.recover.Plan.Situation;
 import org.pdtoolkit.ctl.command.recover.Plan.State;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberReport;
-import org.pdtoolkit.ctl.model.MemberStates.Role;
 import org.pdtoolkit.ctl.model.NoResponse;
 
 /**
@@ -22,14 +20,13 @@ import org.pdtoolkit.ctl.model.NoResponse;
  *
  * <p>The steps work on one history: the one that has replaced all others. If there is none, or
  * another may be serving, the operator has to decide, and no step changes anything. The exception
- * is an empty cluster that was bootstrapped beside a member with data.
+ * is an empty cluster that was bootstrapped beside a member with data. In every case, the first
+ * steps save the data that is only in a damaged member's memory.
  */
 public final class Verdict {
     private static final String MOVE_NEEDS_QUORUM =
             "pd-server, and pd-node before 0.4.0, cannot change peer URLs without a quorum. Upgrade"
                     + " pd-node, or start the members at the old addresses and move one at a time.";
-
-    private static final String RESCUE_FILE = "rescued.snapshot";
 
     private final Observations seen;
     private final RecoverOptions options;
@@ -59,6 +56,7 @@ public final class Verdict {
     private void decide() {
         plan.check(options.rejoin());
         checkDirectories();
+        RescueSteps.save(clusters, plan);
         List<Cluster> withData = clusters.stream().filter(c -> !c.group().blank()).toList();
         if (withData.isEmpty()
                 || options.backup() != null && withData.stream().allMatch(Cluster::isExpendable)) {
@@ -168,18 +166,14 @@ public final class Verdict {
                             + ":",
                     outdated.stream().map(Action.Stop::new).toList());
         }
-        cluster.damaged()
-                .forEach(
-                        node ->
-                                plan.warn(
-                                        node.name()
-                                                + ": "
-                                                + cluster.group().storageDamage().get(node.id())));
-        if (!cluster.hasQuorum() && !cluster.damaged().isEmpty()) {
-            saveDamaged(cluster);
-        } else if (!cluster.hasQuorum()) {
+        if (!cluster.hasQuorum()) {
             withoutQuorum(cluster, List.of());
-        } else if (cluster.service() == Service.NONE && cluster.group().leaderLoad().isPresent()) {
+            return;
+        }
+        for (Node node : cluster.damaged()) {
+            plan.warn(node.name() + ": " + cluster.group().storageDamage().get(node.id()));
+        }
+        if (cluster.service() == Service.NONE && cluster.group().leaderLoad().isPresent()) {
             plan.found(
                     Situation.NO_LEADER,
                     "The leader " + cluster.group().leaderLoad().get().text() + ".");
@@ -201,46 +195,12 @@ public final class Verdict {
         }
     }
 
-    /** Saves the memory of the damaged members, before any step stops them. */
-    private void saveDamaged(Cluster cluster) {
-        String names = Cluster.names(cluster.damaged());
-        plan.found(
-                Situation.PD_QUORUM_LOST,
-                "PD has no quorum, and the storage of " + names + " is damaged.");
-        plan.step(
-                State.NEXT,
-                "If files were only moved, move them back: the members then exit, and a restart"
-                        + " loses nothing. Otherwise save the newest data now. A restart of "
-                        + names
-                        + " loses what is only in memory:",
-                plan.pdctl("snapshot save --allow-stale " + RESCUE_FILE));
-        List<Action> starts =
-                cluster.unreachable().stream()
-                        .filter(Node::started)
-                        .<Action>map(node -> new Action.Start(node.unit(), false))
-                        .toList();
-        if (!starts.isEmpty()) {
-            plan.act(
-                    State.NEXT,
-                    "Start the members that are down. With a quorum, nothing is lost:",
-                    starts);
-        }
-        List<Action> stops = new ArrayList<>();
-        cluster.damaged().forEach(node -> stops.add(new Action.Stop(node.unit())));
-        stops.add(new Action.Rerun(options.withBackup(RESCUE_FILE, cluster.peerUrls())));
-        plan.act(
-                starts.isEmpty() ? State.NEXT : State.OTHERWISE,
-                "Only after the snapshot is saved, stop " + names + " and continue without it:",
-                stops);
-    }
-
     private void withoutQuorum(Cluster cluster, List<Unit> empty) {
-        boolean majority = cluster.reachableVoters() >= cluster.quorum();
+        boolean majority = cluster.intactVoters() >= cluster.quorum();
         if (majority && updateUrls(cluster, Situation.NO_LEADER)) {
             return;
         }
-        List<Node> denied =
-                cluster.nodes().stream().filter(node -> node.role() == Role.UNKNOWN).toList();
+        List<Node> denied = cluster.reachable().stream().filter(Node::unverified).toList();
         if (!denied.isEmpty()) {
             plan.note(Finding.UNVERIFIED_MEMBERS);
             plan.found(Situation.NO_LEADER, "No quorum is confirmed, and some states are unknown.");

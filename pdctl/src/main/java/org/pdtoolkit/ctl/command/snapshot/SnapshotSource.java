@@ -1,18 +1,17 @@
 package org.pdtoolkit.ctl.command.snapshot;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
-import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
-import org.pdtoolkit.ctl.model.MemberIdentity;
+import org.pdtoolkit.ctl.model.Discovery;
+import org.pdtoolkit.ctl.model.HistoryGroup;
+import org.pdtoolkit.ctl.model.OnlyCopy;
 
 /**
  * The member to take a snapshot from.
@@ -35,7 +34,7 @@ record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
      */
     static SnapshotSource choose(Connection connection, boolean allowStale) {
         if (allowStale && connection.endpoints().size() > 1) {
-            requireNoOtherCluster(connection);
+            requireOneHistory(connection);
         }
         GrpcCall grpc = GrpcCall.rescuing(connection);
         List<CtlException> failures = new ArrayList<>();
@@ -79,34 +78,23 @@ record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
                         + " saves the newest data that they have");
     }
 
-    /**
-     * Refuses to choose between a damaged member and another cluster, such as an empty one that the
-     * other members have formed. The user would take that cluster's snapshot for the rescued copy.
-     */
-    private static void requireNoOtherCluster(Connection connection) {
-        Set<String> histories = new HashSet<>();
-        Endpoint damaged = null;
-        for (Endpoint endpoint : connection.endpoints()) {
-            PdClient client = new PdClient(connection.withEndpoints(List.of(endpoint)));
-            MemberIdentity identity =
-                    Cancellation.orElse(() -> MemberIdentity.read(client).orElse(null), null);
-            if (identity != null) {
-                histories.add(identity.history().id());
-                damaged = identity.storageDamage().isEmpty() ? damaged : endpoint;
-            }
-        }
-        if (damaged != null && histories.size() > 1) {
+    /** Keeps a rescue from saving, say, the empty cluster that runs beside an only copy. */
+    private static void requireOneHistory(Connection connection) {
+        List<String> given = connection.endpoints().stream().map(Endpoint::base).toList();
+        List<HistoryGroup> groups =
+                HistoryGroup.of(Discovery.read(connection, List.of()).reports()).stream()
+                        .filter(group -> !group.blank())
+                        .filter(g -> g.reports().stream().anyMatch(r -> given.contains(r.source())))
+                        .toList();
+        List<OnlyCopy> copies = groups.stream().flatMap(g -> g.onlyCopies().stream()).toList();
+        if (groups.size() > 1 && !copies.isEmpty()) {
+            OnlyCopy copy = copies.get(0);
             throw new CtlException(
-                    ExitCode.FAILED,
-                    "cannot "
-                            + SnapshotCommand.SAVE
-                            + ": the given members hold the data of different"
-                            + " clusters, and the damaged member at "
-                            + damaged
-                            + " may have the only copy",
-                    "save that copy with -u "
-                            + damaged
-                            + ", then run 'pdctl recover' with all URLs");
+                    ExitCode.REFUSED,
+                    "cannot %s: the given members belong to %d histories, and the damaged member"
+                                    .formatted(SnapshotCommand.SAVE, groups.size())
+                            + " %s may hold the only copy of one".formatted(copy.name()),
+                    "to save that copy, pass -u " + copy.address());
         }
     }
 

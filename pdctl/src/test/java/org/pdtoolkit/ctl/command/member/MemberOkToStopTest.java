@@ -81,6 +81,7 @@ class MemberOkToStopTest {
                         List.of(),
                         List.of(),
                         Map.of(),
+                        List.of(),
                         Optional.empty(),
                         Map.of("2", 1L, "3", 9_000L));
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Observations.Service;
@@ -22,6 +23,8 @@ import org.pdtoolkit.ctl.model.NoResponse.Evidence;
  * clusters use the same flags, and so have the same Raft cluster id and member ids.
  */
 record Outage(List<Host> hosts) {
+    static final String DAMAGE = "/data/log.h2 was deleted";
+
     private static final Instant NOW = Instant.parse("2026-06-01T00:00:00Z");
 
     /** The content of a data directory. */
@@ -82,7 +85,9 @@ record Outage(List<Host> hosts) {
         /** Accepts connections, but does not respond. */
         HUNG,
         /** Only the peer port accepts connections. */
-        FIREWALLED
+        FIREWALLED,
+        /** Runs, but has left the cluster because its files are gone. */
+        DAMAGED
     }
 
     record Host(int number, Data data, State state, int lastIndex) {
@@ -91,7 +96,7 @@ record Outage(List<Host> hosts) {
         }
 
         boolean responds() {
-            return state == State.UP || state == State.ISOLATED || state == State.MOVED;
+            return List.of(State.UP, State.ISOLATED, State.MOVED, State.DAMAGED).contains(state);
         }
 
         boolean seen() {
@@ -158,7 +163,7 @@ record Outage(List<Host> hosts) {
             }
             String url = host.storedUrl(2379);
             switch (host.state) {
-                case UP, ISOLATED -> {}
+                case UP, ISOLATED, DAMAGED -> {}
                 case MOVED, INSPECTED, DOWN -> silent.add(silence(url, Evidence.NOT_RUNNING));
                 case TIMEOUT -> silent.add(silence(url, Evidence.UNKNOWN));
                 case HUNG -> silent.add(silence(url, Evidence.RUNNING));
@@ -188,7 +193,10 @@ record Outage(List<Host> hosts) {
                         host.responds() && data != Data.LEGACY
                                 ? List.of(host.url(2380))
                                 : List.of(),
-                        List.of());
+                        List.of(),
+                        host.state == State.DAMAGED ? DAMAGE : "",
+                        Optional.empty(),
+                        Map.of());
         boolean serves = serves(host);
         Role role = !host.responds() ? Role.UNREACHABLE : serves ? Role.FOLLOWER : Role.LEADERLESS;
         long index = host.lastIndex;

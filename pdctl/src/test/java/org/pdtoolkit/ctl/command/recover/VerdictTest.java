@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,7 +23,6 @@ import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.command.recover.Outage.Data;
 import org.pdtoolkit.ctl.command.recover.Outage.Host;
 import org.pdtoolkit.ctl.command.recover.Outage.State;
-import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberReport.Listed;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
@@ -38,12 +36,12 @@ class VerdictTest {
         return Verdict.of(seen, options, ActionCommands.PLAIN);
     }
 
-    private static List<Action> actions(List<Plan.Step> steps) {
+    static List<Action> actions(List<Plan.Step> steps) {
         return steps.stream().flatMap(step -> step.actions().stream()).toList();
     }
 
     /** Returns the actions that change something, as in "Stop2 Force1". */
-    private static String changes(Plan plan, Plan.State state) {
+    static String changes(Plan plan, Plan.State state) {
         return actions(plan.steps(state)).stream()
                 .map(a -> a.toString().replaceAll("\\[(unit=Unit\\[name=pd(\\d))?.*", "$2"))
                 .filter(word -> !word.matches("(ReadLog|List|Check).*"))
@@ -109,50 +107,6 @@ class VerdictTest {
                 otherwise == null ? "" : otherwise,
                 changes(plan, Plan.State.OTHERWISE),
                 plan.raw());
-    }
-
-    /** The first member is the damaged one. */
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-                    ISOLATED OLD OLD | false | Stop1 Repair1 Start1 |
-                    ISOLATED | true | Stop1 Rerun |
-                    ISOLATED OLD DOWN | true | Start3 | Stop1 Rerun
-                    """)
-    void aDamagedMemberIsRepairedOrSavedFirst(
-            String hosts, boolean saved, String next, String otherwise) {
-        Observations seen = Outage.parse(hosts).observe();
-        Observed first = seen.members().get(0);
-        MemberReport own = first.report();
-        MemberIdentity was = own.identity();
-        MemberIdentity damaged =
-                new MemberIdentity(
-                        was.name(),
-                        was.memberId(),
-                        was.raftClusterId(),
-                        was.clusterId(),
-                        was.history(),
-                        was.peerUrls(),
-                        List.of(),
-                        "/data/log.h2 was deleted",
-                        Optional.empty(),
-                        Map.of());
-        MemberReport report =
-                new MemberReport(
-                        own.source(), damaged, own.status(), false, own.members(), null, null);
-        seen.members().set(0, new Observed(report, first.log(), first.service(), false));
-
-        Plan plan = plan(seen, RecoverOptions.NONE);
-
-        assertTrue(plan.raw().contains("/data/log.h2 was deleted"), plan.raw());
-        assertEquals(
-                saved,
-                plan.steps(Plan.State.NEXT).get(0).commands().get(0).contains("snapshot save"),
-                plan.raw());
-        assertEquals(next, changes(plan, Plan.State.NEXT), plan.raw());
-        assertEquals(otherwise == null ? "" : otherwise, changes(plan, Plan.State.OTHERWISE));
     }
 
     @Test
@@ -331,8 +285,8 @@ class VerdictTest {
                 covered.toString());
     }
 
-    /** Mixes at most three kinds of data, so that quorums are common. */
-    private static Outage randomOutage(Random random) {
+    /** Mixes at most three kinds of data, so that quorums are common. No member is damaged. */
+    static Outage randomOutage(Random random) {
         Data original = Data.values()[random.nextInt(3)];
         List<Data> later = List.of(Data.values()).subList(3, Data.values().length);
         Data second = later.get(random.nextInt(later.size()));
@@ -348,7 +302,7 @@ class VerdictTest {
             State state =
                     random.nextDouble() < up
                             ? State.UP
-                            : State.values()[random.nextInt(State.values().length)];
+                            : State.values()[random.nextInt(State.DAMAGED.ordinal())];
             hosts.add(
                     new Host(
                             hosts.size() + 1,
@@ -409,7 +363,7 @@ class VerdictTest {
 
     private static boolean allowsRestore(Host host, List<String> lost) {
         return switch (host.state()) {
-            case UP, ISOLATED, MOVED, INSPECTED -> !host.data().hasStores();
+            case UP, ISOLATED, MOVED, INSPECTED, DAMAGED -> !host.data().hasStores();
             case DOWN -> true;
             case TIMEOUT -> lost.contains(host.name());
             case HUNG, FIREWALLED -> false;
