@@ -75,6 +75,9 @@ final class Histories implements MemberObserver {
         /** Whether the directory was empty at its last start, while a peer with data responded. */
         private boolean warned;
 
+        /** Whether the files were deleted, so that the data ends with the process. */
+        private boolean inMemory;
+
         private int voters;
 
         Copy(Backup source, int recovery) {
@@ -93,6 +96,9 @@ final class Histories implements MemberObserver {
 
     /** Tests whether a peer that the node's configuration names responds now. */
     Predicate<Node> reachesPeerWithData = node -> false;
+
+    /** Called when a process whose files were deleted has ended. */
+    Consumer<Node> onMemoryLost = node -> {};
 
     /** The history that stores and clients use. */
     private Lineage current;
@@ -120,7 +126,23 @@ final class Histories implements MemberObserver {
         return isCurrent(node)
                 && !isReplaced(node)
                 && !node.isDamaged()
+                && !copy(node).inMemory
                 && !removalsRequested.contains(List.of(current, node.memberId()));
+    }
+
+    /**
+     * Returns whether the member has noticed the loss of its files, and no member with the same
+     * data and with files has a leader.
+     */
+    boolean isOnlyCopy(Node node) {
+        return copy(node).inMemory
+                && copy(node).committed
+                && hasRealData(node)
+                && node.runtime().consensus().storageDamage().isPresent()
+                && nodes.stream()
+                        .filter(other -> other.isRunning() && !copy(other).inMemory)
+                        .filter(other -> haveSameData(other, node))
+                        .allMatch(other -> other.runtime().consensus().leaderId() == 0);
     }
 
     /** Returns whether the node holds data of the cluster with the stores, however old. */
@@ -182,6 +204,10 @@ final class Histories implements MemberObserver {
         copies.remove(node);
     }
 
+    void onFilesDeleted(Node node) {
+        copy(node).inMemory = true;
+    }
+
     void onRestored(Node node, Backup backup, int voters) {
         Copy copy = new Copy(backup, recoveries);
         copy.voters = voters;
@@ -204,6 +230,18 @@ final class Histories implements MemberObserver {
         copy.senders.clear();
         if (log.lastIndex() == 0 && log.hardState().equals(HardState.EMPTY)) {
             copy.warned = reachesPeerWithData.test(node);
+        }
+    }
+
+    @Override
+    public boolean hasLostFiles(Node node) {
+        return copy(node).inMemory;
+    }
+
+    @Override
+    public void onEnd(Node node) {
+        if (copy(node).inMemory) {
+            onMemoryLost.accept(node);
         }
     }
 

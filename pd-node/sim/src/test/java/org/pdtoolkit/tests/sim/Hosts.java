@@ -1,5 +1,8 @@
 package org.pdtoolkit.tests.sim;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +46,7 @@ final class Hosts {
         this.world = world;
         this.members = members;
         members.nodes.forEach(this::manage);
+        members.histories.onMemoryLost = this::wipe;
     }
 
     private void manage(Node node) {
@@ -131,6 +135,18 @@ final class Hosts {
         }
         node.onDataReplaced();
         members.histories.onEmptied(node);
+    }
+
+    /** Deletes the files of a running member. Its data is gone as soon as its process ends. */
+    void deleteFiles(Node node) {
+        members.histories.onFilesDeleted(node);
+        try {
+            for (Path file : node.disk().files().keySet()) {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException | SimulatedDisk.PowerLoss e) {
+            node.kill();
+        }
     }
 
     /** Replaces a lost machine by one with the same address, an empty disk and a disabled unit. */

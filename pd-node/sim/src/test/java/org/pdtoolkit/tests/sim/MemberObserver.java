@@ -20,6 +20,11 @@ interface MemberObserver {
 
     default void onEnd(Node node) {}
 
+    /** Returns whether the files of the running member were deleted. */
+    default boolean hasLostFiles(Node node) {
+        return false;
+    }
+
     /** Returns whether the member may exit with this failure although its disk is sound. */
     boolean mayExit(Node node, Throwable failure);
 

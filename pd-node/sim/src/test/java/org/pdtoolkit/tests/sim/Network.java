@@ -128,20 +128,21 @@ final class Network {
     /** Returns the running node at one of the URLs, or null. */
     Node listeningAt(List<URI> urls) {
         for (Node node : ports.keySet()) {
-            if (node.isRunning() && urls.stream().anyMatch(u -> u.getHost().equals(node.address))) {
+            if (listens(node) && urls.stream().anyMatch(u -> u.getHost().equals(node.address))) {
                 return node;
             }
         }
         return null;
     }
 
+    /** A member with damaged storage runs, but has closed its peer port. */
+    private boolean listens(Node node) {
+        return node.isRunning() && !ports.get(node).closed;
+    }
+
     /** Returns whether {@code to} would respond to a request of {@code from} now. */
     boolean responds(Node from, Node to) {
-        return to != null
-                && to.isRunning()
-                && !to.isPaused()
-                && !isCut(from, to)
-                && !isCut(to, from);
+        return to != null && listens(to) && !to.isPaused() && !isCut(from, to) && !isCut(to, from);
     }
 
     /** Returns the network interface for a node's current process, from its start until it dies. */
@@ -160,6 +161,7 @@ final class Network {
         private final int life;
         private final PeerIdentity identity;
         private final PeerHandler handler;
+        private boolean closed;
         private final long memberId;
         private final Map<Long, List<URI>> peers = new TreeMap<>();
 
@@ -220,7 +222,7 @@ final class Network {
                     && peer != memberId
                     && world.now() >= redialAt.getOrDefault(peer, 0L)) {
                 Node to = find(peer, peers.getOrDefault(peer, List.of()));
-                if (to != null && to != self && to.isRunning() && !isCut(self, to)) {
+                if (to != null && to != self && listens(to) && !isCut(self, to)) {
                     redialAt.put(peer, world.now() + REDIAL);
                     to.arrive(() -> shakeHands(peer, to));
                 }
@@ -292,7 +294,7 @@ final class Network {
         @Override
         public long connectedMillis(long peer) {
             Node to = routesByUrl ? connected(peer) : byMember.get(peer);
-            if (to == null || !to.isRunning() || isCut(self, to) || isCut(to, self)) {
+            if (to == null || !listens(to) || isCut(self, to) || isCut(to, self)) {
                 return -1;
             }
             long since = Math.max(self.startedAt(), to.startedAt());
@@ -404,6 +406,9 @@ final class Network {
                     what,
                     () -> {
                         world.trace(message.index() * 31 + message.term());
+                        if (closed || ports.get(to).closed) {
+                            return;
+                        }
                         to.enter(
                                 toLife,
                                 () -> {
@@ -521,7 +526,7 @@ final class Network {
 
         @Override
         public void close() {
-            // Nothing to close: messages from a stopped process are already dropped.
+            closed = true;
         }
     }
 }

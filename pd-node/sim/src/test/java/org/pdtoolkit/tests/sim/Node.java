@@ -56,6 +56,8 @@ final class Node {
         }
     }
 
+    private static final Runnable NOTHING = () -> {};
+
     final int number;
     final String name;
     final SimulationOptions options;
@@ -309,6 +311,11 @@ final class Node {
         }
         if (failure instanceof AssertionError broken) {
             throw broken;
+        }
+        if (failure instanceof StorageException.Corrupt && observer.hasLostFiles(this)) {
+            // The thread ends, and the process stays.
+            runtime.onFatal(failure);
+            return;
         }
         boolean explained =
                 failure instanceof StorageException.Failed
@@ -585,6 +592,7 @@ final class Node {
 
     private final class SimulatedEnvironment implements Environment, Workers {
         private final int mine = life;
+        private boolean timerStopped;
 
         @Override
         public long monotonicNanos() {
@@ -626,16 +634,17 @@ final class Node {
         @Override
         public Runnable start(String worker, Worker work) {
             slots.add(new Slot(worker, work));
-            return () -> {};
+            return NOTHING;
         }
 
         @Override
         public void every(int millis, Runnable task) {
+            Runnable tick = () -> (timerStopped ? NOTHING : task).run();
             // Randomize the phase, so that the timers of different members are not synchronized.
             world.at(
                     world.between(0, millis * World.MILLI),
                     "timers start",
-                    () -> Node.this.every(mine, millis * World.MILLI, task));
+                    () -> Node.this.every(mine, millis * World.MILLI, tick));
         }
 
         @Override
@@ -645,7 +654,7 @@ final class Node {
 
         @Override
         public void stopTimer() {
-            // Simulated processes are always killed, never stopped cleanly.
+            timerStopped = true;
         }
 
         @Override

@@ -79,6 +79,31 @@ enum OperatorBug {
                     "HistoryGroup.of(reports).stream()"
                             + ".filter(group -> group.reports().contains(reports.get(0)))")),
 
+    /** {@code recover} overlooks damage beside an empty cluster, and restarts the only copy. */
+    RECOVER_FORCES_ONLY_COPY(
+            "recover ends the only copy unsaved",
+            patch(
+                    "pdctl",
+                    "command/recover/Verdict.java",
+                    "RescueSteps.save(clusters, plan);",
+                    "if (clusters.size() == 1) RescueSteps.save(clusters, plan);"),
+            patch(
+                    "pdctl",
+                    "command/recover/QuorumSteps.java",
+                    "} else if (rescue.isPresent()) {",
+                    "} else if (rescue.isPresent() && !empty.isEmpty()) {"
+                            + " force(cluster.damaged().get(0));"
+                            + " } else if (rescue.isPresent()) {")),
+
+    /** {@code recover} prefers any member with files to the newer memory of a damaged one. */
+    RECOVER_FORCES_OLDER_DATA(
+            "recover continues without the only copy",
+            patch(
+                    "pdctl",
+                    "command/recover/RescueSteps.java",
+                    "return log.commitIndex() >= copy.index()",
+                    "return true")),
+
     /** {@code storage repair} replaces the last copy by the data of an empty cluster. */
     REPAIR_TRUSTS_EMPTY_CLUSTER(
             "repair gives up a good copy",
@@ -114,7 +139,10 @@ enum OperatorBug {
                     case UNREGISTERED_STORES_IGNORED, LOST_STORE_NOT_FOUND ->
                             OperatorSimulation::loseStoreAndRestore;
                     case JOIN_AS_VOTER -> OperatorSimulation::join;
-                    case REMOVAL_NOT_STORED, NO_GC_HOLD -> OperatorSimulation::anyIncident;
+                    case RECOVER_FORCES_ONLY_COPY, RECOVER_FORCES_OLDER_DATA ->
+                            OperatorSimulation::deleteFiles;
+                    case REMOVAL_NOT_STORED, NO_GC_HOLD ->
+                            OperatorSimulation::incidentWithoutDamage;
                 });
     }
 

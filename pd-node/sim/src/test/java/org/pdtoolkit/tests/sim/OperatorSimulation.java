@@ -100,6 +100,14 @@ class OperatorSimulation extends ServerSimulation {
     }
 
     void anyIncident() {
+        if (world.chance(0.15)) {
+            deleteFiles();
+        } else {
+            incidentWithoutDamage();
+        }
+    }
+
+    void incidentWithoutDamage() {
         switch (world.random.nextInt(14)) {
             case 0, 1 -> wipe();
             case 2 -> loseHosts();
@@ -152,6 +160,32 @@ class OperatorSimulation extends ServerSimulation {
                 hosts.start(survivors.get(0));
             }
         }
+    }
+
+    /**
+     * The files of running members are deleted. Some of these members then restart without data,
+     * and a member that keeps its files may lag behind.
+     */
+    void deleteFiles() {
+        List<Node> nodes = clusterHosts();
+        List<Node> damaged = new ArrayList<>(world.chance(0.5) ? nodes : most(nodes));
+        List<Node> intact = nodes.subList(damaged.size(), nodes.size());
+        if (!intact.isEmpty() && world.chance(0.5)) {
+            Node lagging = intact.get(0);
+            damaged.forEach(node -> members.network().cut(node, lagging, 6 * World.SECOND));
+            hosts.sleep(4);
+        }
+        damaged.removeIf(node -> !node.isRunning());
+        hosts.note("incident.files deleted", damaged);
+        damaged.forEach(hosts::deleteFiles);
+        hosts.sleep(3);
+        if (damaged.size() > 1 && world.chance(0.6)) {
+            List<Node> restarted = damaged.subList(1, damaged.size());
+            hosts.note("incident.damaged members restart", restarted);
+            restarted.forEach(Node::kill);
+            hosts.sleep(world.between(3, 7));
+        }
+        advice.follow();
     }
 
     private void loseHosts() {

@@ -3,6 +3,7 @@ package org.pdtoolkit.tests.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +28,7 @@ class OperatorSimulationTest {
                     "advice.Force",
                     "advice.Repair",
                     "advice.Restore",
+                    "advice.Save",
                     "advice.UpdateUrls",
                     "gc.hold released",
                     "history.bootstrapped by wiped members",
@@ -38,6 +40,7 @@ class OperatorSimulationTest {
                     "old member.excluded",
                     "operator.move one",
                     "operator.restore.older backup",
+                    "operator.restore.rescued snapshot",
                     "operator.restore.same backup again",
                     "recover.EMPTY_CLUSTER",
                     "repair.data set aside",
@@ -85,7 +88,20 @@ class OperatorSimulationTest {
     @Test
     @Tag("slow")
     void recoverForcesAgainAfterASecondRestoreWithoutAQuorum() {
-        runner.runAll(45, 1);
+        runnerOf(OperatorSimulation::incidentWithoutDamage).runAll(45, 1);
+    }
+
+    @Test
+    @Tag("slow")
+    void recoverRescuesTheMemoryOfDamagedMembers() {
+        SeedRunner damage = runnerOf(OperatorSimulation::deleteFiles);
+        damage.runAll(FIRST, Integer.getInteger("sim.seeds", 2 * FEW_SEEDS));
+        damage.requireReached(List.of("operator.restore.rescued snapshot"), 1);
+    }
+
+    private static SeedRunner runnerOf(Consumer<OperatorSimulation> incident) {
+        return new SeedRunner(
+                OperatorSimulationTest.class, seed -> new OperatorSimulation(seed, incident));
     }
 
     @Test

@@ -102,6 +102,16 @@ final class Procedures {
         }
     }
 
+    /** Saves a snapshot of a member, whatever its state. */
+    Backup save(Node node) {
+        hosts.step("save", node);
+        if (!node.isRunning() || node.isPaused()) {
+            throw new Hosts.Abandoned();
+        }
+        hosts.note("operator.save", node);
+        return Backup.of(node, invariants);
+    }
+
     private static boolean hasStores(Node node) {
         KeyPath keys = new KeyPath(node.handler.stamp().pdClusterId());
         return node.runtime()

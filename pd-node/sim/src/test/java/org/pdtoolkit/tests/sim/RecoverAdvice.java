@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.command.recover.Action;
@@ -35,6 +36,12 @@ final class RecoverAdvice {
 
     /** The actions that act at most once for each tag. */
     private final Set<Action> done = new HashSet<>();
+
+    /** The snapshots of damaged members, by file name. */
+    private final Map<String, Backup> rescued = new HashMap<>();
+
+    /** The members that lack entries of an only copy, according to the latest plan's survey. */
+    private List<Node> behindOnlyCopy = List.of();
 
     private RecoverOptions options;
     private String last = "";
@@ -66,6 +73,7 @@ final class RecoverAdvice {
             try {
                 if (plan != null) {
                     checkSafe(plan);
+                    checkOnlyCopies(plan);
                     act(plan, attempts.merge(kind(plan), 1, Integer::sum));
                 }
             } catch (Hosts.Abandoned e) {
@@ -141,6 +149,53 @@ final class RecoverAdvice {
         world.check(!serves || !alarm, () -> "recover overlooks the serving cluster\n" + last);
     }
 
+    /** Checks that each only copy is saved before it ends, and that no older data replaces it. */
+    private void checkOnlyCopies(Plan plan) {
+        List<Node> copies = hosts.all(node -> !node.isPaused() && histories.isOnlyCopy(node));
+        behindOnlyCopy = hosts.all(node -> copies.stream().anyMatch(copy -> lacks(node, copy)));
+        Map<String, Node> saved = new HashMap<>();
+        Set<Node> verified = new HashSet<>();
+        for (Action action : actions(plan.steps())) {
+            Node ended = null;
+            Node source = null;
+            if (action instanceof Action.Save save) {
+                at(List.of(save.endpoint())).forEach(node -> saved.put(save.file(), node));
+            } else if (action instanceof Action.CheckBackup check) {
+                verified.add(saved.get(check.file()));
+            } else if (action instanceof Action.Stop stop) {
+                ended = named(stop.unit());
+            } else if (action instanceof Action.Force force) {
+                ended = named(force.unit());
+                source = ended;
+            } else if (action instanceof Action.Rerun rerun) {
+                source = saved.get(rerun.options().backup());
+            }
+            world.check(
+                    ended == null || !copies.contains(ended) || verified.contains(ended),
+                    () -> "recover ends the only copy unsaved: " + action + "\n" + last);
+            boolean unusable = action instanceof Action.Force && copies.contains(source);
+            world.check(
+                    source == null || !unusable && !behindOnlyCopy.contains(source),
+                    () -> "recover continues without the only copy: " + action + "\n" + last);
+        }
+    }
+
+    /** Returns whether a running member has less of the same history than an only copy. */
+    private boolean lacks(Node node, Node copy) {
+        if (!node.isRunning() || !histories.haveSameData(node, copy)) {
+            return false;
+        }
+        long last =
+                histories.isOnlyCopy(node)
+                        ? node.runtime().appliedIndex()
+                        : node.runtime().lastLogEntry().index();
+        return last < copy.runtime().appliedIndex();
+    }
+
+    private Node named(Unit unit) {
+        return hosts.all(node -> node.name.equals(unit.name())).stream().findFirst().orElse(null);
+    }
+
     private boolean isStale(Node node) {
         return histories.isReplaced(node) || !histories.hasRealData(node);
     }
@@ -186,8 +241,7 @@ final class RecoverAdvice {
     }
 
     private Node node(Unit unit) {
-        return hosts.all(node -> node.name.equals(unit.name())).stream()
-                .findFirst()
+        return Optional.ofNullable(named(unit))
                 .or(() -> hosts.all(n -> n.address.equals(unit.host())).stream().findFirst())
                 .orElseThrow(Hosts.Abandoned::new);
     }
@@ -208,8 +262,18 @@ final class RecoverAdvice {
                     .forEach(this::start);
         } else if (action instanceof Action.Inspect inspect) {
             inspect(node(inspect.unit()), inspect.file());
-        } else if (action instanceof Action.CheckBackup) {
-            hosts.note("operator.restore", "as advised");
+        } else if (action instanceof Action.Save save) {
+            Node node = at(List.of(save.endpoint())).get(0);
+            int life = node.life();
+            Backup snapshot = procedures.save(node);
+            if (node.life() == life) {
+                rescued.put(save.file(), snapshot);
+            }
+        } else if (action instanceof Action.CheckBackup check) {
+            if (check.file().startsWith("rescued-") && !rescued.containsKey(check.file())) {
+                throw new Hosts.Abandoned();
+            }
+            hosts.note("operator.check backup", check.file());
         } else if (action instanceof Action.SetAside aside && done.add(action)) {
             setAside(aside);
         } else if (action instanceof Action.Restore restore) {
@@ -227,6 +291,11 @@ final class RecoverAdvice {
         } else if (action instanceof Action.UpdateUrls update) {
             procedures.updateUrls(at(update.endpoints()));
         } else if (action instanceof Action.Rerun rerun) {
+            Backup snapshot = rescued.get(rerun.options().backup());
+            if (snapshot != null) {
+                hosts.note("operator.restore.rescued snapshot", rerun.options().backup());
+                procedures.backups.add(snapshot);
+            }
             options = completed(rerun.options());
         }
     }
@@ -254,7 +323,8 @@ final class RecoverAdvice {
         }
         Node node = prepared(aside.unit());
         world.check(
-                !hosts.all(histories::isGoodCopy).equals(List.of(node)),
+                !hosts.all(histories::isGoodCopy).equals(List.of(node))
+                        || behindOnlyCopy.contains(node),
                 () -> "recover gives up a good copy, the last one: " + aside + "\n" + last);
         procedures.setAside(node);
     }

@@ -67,7 +67,10 @@ final class RecoverSurvey {
                         id(node.handler.stamp().pdClusterId()),
                         history(group.history()),
                         node.handler.ownUrls(),
-                        runtime.foreignPeers().stream().map(RecoverSurvey::refused).toList());
+                        runtime.foreignPeers().stream().map(RecoverSurvey::refused).toList(),
+                        group.storageDamage().orElse(""),
+                        Optional.empty(),
+                        Map.of());
         long applied = runtime.appliedIndex();
         MemberStates.Status status =
                 new MemberStates.Status(
