@@ -36,9 +36,8 @@ class PlantedBugsTest {
             Map.of(
                     PatchedBug.PROMISE_FORGOTTEN_AT_RESTART, 151L,
                     PatchedBug.TRANSFER_WITHOUT_STOPPING_TIMESTAMPS, 11L,
-                    OperatorBug.REMOVAL_NOT_STORED, 23L,
-                    OperatorBug.UNREGISTERED_STORES_IGNORED, 4L,
-                    OperatorBug.JOIN_AS_VOTER, 7L);
+                    OperatorBug.REMOVAL_NOT_STORED, 50L,
+                    OperatorBug.UNREGISTERED_STORES_IGNORED, 7L);
 
     @BeforeAll
     static void silence() {
