@@ -32,11 +32,6 @@ public final class MaintenanceTasks {
      * @param startSeconds the Unix time at which the task started
      */
     public record Task(String type, String id, long startSeconds, String description) {
-        /** Returns the path under which pd-server stores the JSON of a task. */
-        public static String pathOfType(String type) {
-            return "maintenance/" + type;
-        }
-
         /** Returns the JSON, which is the same for pd-node and pd-server. */
         public Bytes encoded() {
             Map<String, Object> json = new LinkedHashMap<>();
@@ -62,7 +57,7 @@ public final class MaintenanceTasks {
         private static Task ofLock(String lock, Function<String, Bytes> records) {
             String[] parts = lock.split("/", 2);
             Task bare = new Task(parts[0], parts.length > 1 ? parts[1] : "", 0, "");
-            return Optional.ofNullable(records.apply(pathOfType(bare.type)))
+            return Optional.ofNullable(records.apply(KeyPath.MAINTENANCE_TASKS + bare.type))
                     .flatMap(Task::decoded)
                     .filter(task -> task.type.equals(bare.type) && task.id.equals(bare.id))
                     .orElse(bare);
@@ -94,14 +89,14 @@ public final class MaintenanceTasks {
 
     /** Reads the records of all tasks, by path. */
     private CompletableFuture<Map<String, KeyValue>> stored() {
-        Bytes prefix = kv.key(Task.pathOfType(""));
+        Bytes prefix = kv.key(KeyPath.MAINTENANCE_TASKS);
         return kv.read(Op.Range.of(KeyRange.prefix(prefix)))
                 .thenApply(
                         found -> {
                             Map<String, KeyValue> records = new HashMap<>();
                             for (KeyValue record : found.pairs()) {
                                 String type = record.key().toUtf8().substring(prefix.size());
-                                records.put(Task.pathOfType(type), record);
+                                records.put(KeyPath.MAINTENANCE_TASKS + type, record);
                             }
                             return records;
                         });

@@ -186,6 +186,9 @@ public final class KeyPath {
 
     // Maintenance, access control and client data
 
+    /** Path prefix of all records of maintenance tasks. pd-server appends a task's type. */
+    public static final String MAINTENANCE_TASKS = "maintenance/";
+
     /** The running maintenance task, as JSON. */
     public static final String MAINTENANCE_TASK = "maintenance/task";
 

@@ -52,6 +52,7 @@ class KeyPathTest {
             KEYSPACE_SERVICE_LIMITS resource_group/keyspace/service_limits/
             RESOURCE_CONTROLLER resource_group/controller
             MAINTENANCE_TASK maintenance/task
+            MAINTENANCE_TASKS maintenance/
             SNAPSHOT_RECOVERING cluster/markers/snapshot-recovering
             PITR_RESTORE_MODE cluster/markers/pitr-restore-mode
             RECOVERY recovery/

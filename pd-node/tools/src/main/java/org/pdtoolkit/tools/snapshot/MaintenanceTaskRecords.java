@@ -23,7 +23,7 @@ record MaintenanceTaskRecords(PdRecords records, KeyPath keys) {
             return;
         }
         String lock = task.type() + "/" + task.id();
-        String path = Task.pathOfType(task.type());
+        String path = KeyPath.MAINTENANCE_TASKS + task.type();
         // pd-server could never end such a task: its route or its key does not exist there.
         if (!lock.matches("(?!\\.\\.?/)[^/]+/[^/]+")
                 || path.equals(KeyPath.PD_SERVER_MAINTENANCE_TASK)) {
@@ -40,7 +40,7 @@ record MaintenanceTaskRecords(PdRecords records, KeyPath keys) {
 
     /** Returns the task that a record names, and deletes the records of all tasks. */
     private Optional<Task> take(String path) {
-        records.deleteUnder(keys.of(Task.pathOfType("")));
+        records.deleteUnder(keys.of(KeyPath.MAINTENANCE_TASKS));
         return Task.read(path, other -> records.value(keys.of(other)));
     }
 

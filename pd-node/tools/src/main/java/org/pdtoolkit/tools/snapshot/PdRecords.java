@@ -7,7 +7,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
@@ -37,7 +36,7 @@ final class PdRecords {
                         keys.of(KeyPath.STORE_MAINTENANCE),
                         keys.of(KeyPath.DOWN_STORES),
                         keys.of(KeyPath.LIMITS_BEFORE_REMOVAL),
-                        keys.of(MaintenanceTasks.Task.pathOfType("")),
+                        keys.of(KeyPath.MAINTENANCE_TASKS),
                         keys.of(KeyPath.KEYSPACE_ALLOC_ID),
                         keys.of(KeyPath.KEYSPACE_METAS),
                         keys.of(KeyPath.KEYSPACE_GC_SAFE_POINTS),
