@@ -142,14 +142,7 @@ final class NodeParts {
         quota = storeQuota(ordered);
         kv.setQuota(quota);
         compaction = new HistoryCompaction(numbers.compaction(), context.now(), machine, kv, quota);
-        view =
-                new GroupView(
-                        identity.memberId(),
-                        state,
-                        membership,
-                        consensus,
-                        publication.ready(),
-                        removal.known());
+        view = groupView();
         members =
                 new MemberService(
                         context, options, view, membership, state, directory, etcd, consensus);
@@ -253,6 +246,16 @@ final class NodeParts {
         if (membership.isRemoved(identity.memberId())) {
             removal.onRemoved();
         }
+    }
+
+    private GroupView groupView() {
+        return new GroupView(
+                identity.memberId(),
+                state,
+                membership,
+                consensus,
+                publication.ready(),
+                removal.known());
     }
 
     private StoreQuota storeQuota(OrderedStore ordered) {
