@@ -88,10 +88,11 @@ class OnlyCopyTest {
         assertTrue(result.err().contains("only copy"), result.err());
     }
 
-    @Test
-    void aRescueDoesNotSaveTheEmptyCluster(@TempDir Path folder) {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--allow-stale "})
+    void noSnapshotIsSavedOfTheEmptyCluster(String flag, @TempDir Path folder) {
         Path file = folder.resolve("rescue");
-        Cli result = run("snapshot save --allow-stale " + file);
+        Cli result = run("snapshot save " + flag + file);
 
         assertEquals(ExitCode.REFUSED.number(), result.exit(), result.err());
         assertTrue(result.err().contains("-u " + members.get(0).url()), result.err());

@@ -25,6 +25,10 @@ import org.pdtoolkit.config.UnimplementedOptions.Effect;
  * key or environment variable causes only a warning, as in PD.
  */
 final class ConfigSources {
+    /** Options whose names are sections in other programs' files, which pd-server ignores. */
+    private static final Set<String> FOREIGN_SECTIONS =
+            Set.of("config", "debug", "proxy", "storage");
+
     private static final Set<String> LAUNCHER_VARIABLES =
             Set.of("PD_NODE_JAVA_OPTS", "PD_NODE_HEAP");
     private static final String ENVIRONMENT_PREFIX = "PD_NODE_";
@@ -354,19 +358,26 @@ final class ConfigSources {
     /** Refuses a known section or option of the wrong shape, whose settings would be lost. */
     private void reportUnknownKey(String key, String text, String file) {
         Set<String> known = knownFileKeys();
-        String parent = key.substring(0, Math.max(0, key.lastIndexOf('.')));
-        boolean inOption =
-                ConfigSchema.options().stream().anyMatch(o -> o.fileKeys().contains(parent))
-                        || ConfigSchema.byFlag(EtcdFileKeys.flag(parent)).isPresent();
+        String parent = "";
+        for (int dot = key.indexOf('.'); dot >= 0; dot = key.indexOf('.', dot + 1)) {
+            parent = takesValue(key.substring(0, dot), known) ? key.substring(0, dot) : parent;
+        }
         if (isSection(key, known) && !text.isBlank()) {
             problems.add(key + " in " + file + " is a section: expected keys in it, not a value");
-        } else if (inOption && !isSection(parent, known)) {
+        } else if (!parent.isEmpty()) {
             problems.add(
                     "invalid key %s in %s: %s takes a value, not keys"
                             .formatted(key, file, parent));
         } else {
             warnings.add("unknown key " + key + " in " + file + Suggestion.of(key, known));
         }
+    }
+
+    private static boolean takesValue(String key, Set<String> known) {
+        boolean option =
+                ConfigSchema.options().stream().anyMatch(o -> o.fileKeys().contains(key))
+                        || ConfigSchema.byFlag(EtcdFileKeys.flag(key)).isPresent();
+        return option && !isSection(key, known) && !FOREIGN_SECTIONS.contains(key);
     }
 
     private static boolean isSection(String key, Set<String> known) {

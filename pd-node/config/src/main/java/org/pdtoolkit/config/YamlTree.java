@@ -44,7 +44,9 @@ final class YamlTree {
     /** Returns the mapping, which is empty if the text has only comments and empty documents. */
     static JsonNode read(String text) throws IOException {
         try {
-            return new YamlTree().document(text);
+            // YAML forbids tabs as indentation, and JSON allows them only there.
+            return new YamlTree()
+                    .document(text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text);
         } catch (MarkedYAMLException e) {
             String context = e.getContext() == null ? "" : e.getContext() + ": ";
             // After "name:a", the parser fails only at the next line's colon.
@@ -106,7 +108,9 @@ final class YamlTree {
             }
             JsonNode value = value(given, depth + 1);
             JsonNode earlier = mapping.replace(key.getValue(), value);
-            if (earlier != null && !earlier.equals(value)) {
+            // JSON has no comments, so people repeat keys such as "_comment" and "//".
+            boolean setting = key.getValue().matches("[a-zA-Z].*");
+            if (setting && earlier != null && !earlier.isNull() && !earlier.equals(value)) {
                 throw invalid(
                         key.getStartMark(),
                         key.getValue() + " is set again, to another value; remove one");

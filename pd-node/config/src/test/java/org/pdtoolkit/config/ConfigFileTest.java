@@ -49,6 +49,8 @@ class ConfigFileTest {
                         "%YAML 1.1;---;name: a;data-dir: /d;---;# nothing;",
                         "  'name' : a;  \"data-dir\": /d",
                         "name: a;data-dir: /d;name: a",
+                        "name:;data-dir: /d;name: a",
+                        "{;\t\"name\": \"a\",;\t\"data-dir\": \"/d\";}",
                         "{\"name\":\"a\",;\"data-dir\":\"/d\"};")) {
             ConfigSources read = read(name, content);
             assertValue(read, "name", "a");
@@ -67,6 +69,14 @@ class ConfigFileTest {
     void aFileMayBeEmpty(String content) throws IOException {
         assertValue(read("config", content), "log-level", "info");
         assertValue(read("e.yml", content), "log-level", "info");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"//\": \"a\", \"//\": \"b\"}", "[storage];reserve-space = '1GB'"})
+    void whatSetsNoOptionIsOnlyWarnedOf(String content) throws IOException {
+        ConfigSources read = read("config", content);
+        assertEquals(List.of(), read.problems());
+        assertEquals(1, read.warnings().size());
     }
 
     @Test
@@ -133,6 +143,8 @@ class ConfigFileTest {
                     p.toml | "log.level" = "warn";[log];level = "info" | sets log.level twice
                     p.toml | [[security]];cacert-path = "/c" | is a section
                     p.toml | [data-dir];path = "/d" | data-dir takes a value
+                    p.toml | [security.cert-allowed-cn];"a.example" = true | takes a value
+                    config | initial-cluster: {pd.a: x} | initial-cluster takes a value
                     p.properties | name=a | not valid TOML
                     """)
     void aFileThatCannotBeReadWholeIsRefused(String name, String content, String expected)

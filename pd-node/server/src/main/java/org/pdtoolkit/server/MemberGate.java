@@ -8,12 +8,15 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.etcdapi.grpc.EtcdServices;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
@@ -32,7 +35,10 @@ import org.pdtoolkit.net.port.OpenCalls;
 import org.pdtoolkit.net.port.WaitingCalls;
 import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.pdapi.grpc.Forwarding;
+import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.wire.ErrorCatalogue;
+import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
@@ -52,6 +58,7 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
     private static final int QUORUM_ELECTIONS = 5;
 
     private static final String MEMBER_LIST = ClusterGrpc.getMemberListMethod().getFullMethodName();
+    private static final String LOGIN = AuthGrpc.getAuthenticateMethod().getFullMethodName();
 
     /** The only text upon which etcd's Go client repeats a write at another member. */
     private static final Status NOT_SENT =
@@ -189,7 +196,8 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
     private boolean identifiesByCertificate(ServerCall<?, ?> call) {
         return node.config().auth().certificateNames()
                 && node.runtime().auth().local().enabled()
-                && !PDGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
+                && !PDGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())
+                && !LOGIN.equals(call.getMethodDescriptor().getFullMethodName());
     }
 
     private static Status notLeader(MethodDescriptor<?, ?> method) {
@@ -245,7 +253,7 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
                     && member.id() != group.memberId()
                     && !member.learner()) {
                 MemberProbe.historyWithQuorum(probes.to(member), quorumNanos)
-                        .thenAccept(this::onQuorum);
+                        .thenAccept(found -> found.ifPresent(history -> onQuorum(member, history)));
             }
         }
     }
@@ -257,6 +265,31 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
             watches.endAll(useAnother(state));
         }
         return state;
+    }
+
+    /** Releases before 0.10.0 name their history only over HTTP. */
+    private void onQuorum(Member member, String history) {
+        if (!history.isEmpty()) {
+            onQuorum(history);
+            return;
+        }
+        probes.send(
+                        member,
+                        PdApi.V1 + "/admin/identity",
+                        HttpRequest.newBuilder().timeout(Duration.ofNanos(quorumNanos)),
+                        HttpResponse.BodyHandlers.ofByteArray())
+                .thenAccept(
+                        reply -> {
+                            if (JsonTree.parse(Bytes.wrap(reply.body()))
+                                            instanceof Map<?, ?> identity
+                                    && identity.get("history") instanceof Map<?, ?> fields) {
+                                onQuorum(
+                                        history(
+                                                Long.parseUnsignedLong((String) fields.get("id")),
+                                                Long.parseUnsignedLong(
+                                                        (String) identity.get("cluster_id"))));
+                            }
+                        });
     }
 
     /** A cluster that was bootstrapped again has the same Raft cluster id and member ids. */
@@ -273,9 +306,11 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
     }
 
     private String history() {
-        return Long.toHexString(group.history().id())
-                + "/"
-                + Long.toHexString(node.runtime().storedPdClusterId());
+        return history(group.history().id(), node.runtime().storedPdClusterId());
+    }
+
+    private static String history(long id, long pdClusterId) {
+        return Long.toHexString(id) + "/" + Long.toHexString(pdClusterId);
     }
 
     @Override

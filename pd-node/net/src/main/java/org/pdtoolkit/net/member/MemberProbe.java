@@ -135,10 +135,11 @@ public final class MemberProbe {
     }
 
     /**
-     * Makes a linearizable read, and returns the server's {@link #HISTORY}. The result is "" if the
-     * server reaches no quorum or lacks the header, as releases before 0.10.0 do. Never fails.
+     * Makes a linearizable read, and returns the server's {@link #HISTORY}. The result is empty if
+     * the server reaches no quorum, and "" if it lacks the header. Never fails.
      */
-    public static CompletableFuture<String> historyWithQuorum(Channel channel, long timeoutNanos) {
+    public static CompletableFuture<Optional<String>> historyWithQuorum(
+            Channel channel, long timeoutNanos) {
         return new MemberProbe()
                 .call(
                         channel,
@@ -148,8 +149,10 @@ public final class MemberProbe {
                 .handle(
                         (response, failure) ->
                                 failure == null && response.message().isPresent()
-                                        ? Objects.toString(response.headers().get(HISTORY), "")
-                                        : "");
+                                        ? Optional.of(
+                                                Objects.toString(
+                                                        response.headers().get(HISTORY), ""))
+                                        : Optional.empty());
     }
 
     /** Makes one round trip, and returns the identity that the server reports, or "". */

@@ -101,11 +101,17 @@ public final class PdApi implements HttpApi.Dispatcher {
                 wanted.isPresent() || isServedLocally(router, call, path)
                         ? router.route(call, path)
                         : onLeader.get();
-        return first.thenCompose(
-                reply ->
-                        reply.attachment().equals(HANDED_OVER.attachment())
-                                ? onLeader.get()
-                                : V2Api.done(reply));
+        return first.thenCompose(reply -> handedOver(reply) ? onLeader.get() : V2Api.done(reply))
+                .thenApply(
+                        reply ->
+                                handedOver(reply)
+                                        ? HttpResponses.message(
+                                                503, "the leader changed again; repeat the request")
+                                        : reply);
+    }
+
+    private static boolean handedOver(HttpReply reply) {
+        return reply.attachment().equals(HANDED_OVER.attachment());
     }
 
     private static boolean needsRegions(Router router, HttpCall call) {

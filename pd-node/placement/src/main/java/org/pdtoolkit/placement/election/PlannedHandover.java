@@ -109,8 +109,16 @@ public final class PlannedHandover {
         return request(target.id(), ElectionHistory.MOVE_REASON, Demand.PRESENT);
     }
 
-    /** Hands over to the best member at once, so that the next leader can remove this member. */
+    /**
+     * Hands over to the best member at once, so that the next leader can remove this member. Fails
+     * if none is ready, because a leader that loads its regions removes no member.
+     */
     public CompletableFuture<Void> beforeRemoval() {
+        if (successors.ranking().stream()
+                .noneMatch(one -> successors.obstacleOf(one) == Obstacle.NONE)) {
+            return CompletableFuture.failedFuture(
+                    new PlacementException(PlacementError.STORE, "no other member is ready"));
+        }
         return request(ANY, "removal requested", Demand.PRESENT);
     }
 

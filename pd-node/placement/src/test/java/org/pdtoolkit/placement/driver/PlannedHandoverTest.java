@@ -86,7 +86,7 @@ class PlannedHandoverTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"STOP", "REMOVAL", "MOVE_LEADER"})
+    @EnumSource(names = {"STOP", "MOVE_LEADER"})
     void aSuccessorThatIsNotReadyIsNotWaitedFor(Way way) {
         cluster.run(SECOND);
         next.behind = true;
@@ -95,6 +95,18 @@ class PlannedHandoverTest {
         CompletableFuture<Void> done = way.start(old);
 
         assertTrue(cluster.await(() -> done.isDone() && next.serving()) < SECOND);
+    }
+
+    @Test
+    void aLeaderWithoutAReadySuccessorKeepsLeadingUntilItsRemoval() {
+        cluster.run(SECOND);
+        next.behind = true;
+        cluster.node(3).behind = true;
+
+        CompletableFuture<Void> done = old.beforeRemoval();
+
+        assertTrue(cluster.await(done::isCompletedExceptionally) < SECOND);
+        assertTrue(cluster.node(1).serving());
     }
 
     @ParameterizedTest

@@ -247,7 +247,7 @@ public final class RegionIndex extends Regions {
         region.stampLeadership(leadership);
         Region known = get(region.id());
         if (known != null && known.sameKeys(region)) {
-            overlapKeys = null;
+            forgetOverlaps();
             region.shareWith(known);
             region.mark = known.mark;
             keyBytes += region.keyBytes() - known.keyBytes();
@@ -264,7 +264,7 @@ public final class RegionIndex extends Regions {
             region.shareWith(known);
         }
         List<Region> overlapped = overlaps(region);
-        overlapKeys = null;
+        forgetOverlaps();
         if (known != null) {
             forget(known);
             overlapped = overlapped.stream().filter(other -> other != known).toList();
@@ -321,6 +321,12 @@ public final class RegionIndex extends Regions {
                 || (!last.endKey().isEmpty() && last.endKey().compareTo(region.startKey()) <= 0);
     }
 
+    /** The list must go too, because it would keep replaced regions in the heap. */
+    private void forgetOverlaps() {
+        overlapKeys = null;
+        overlaps = List.of();
+    }
+
     List<Region> overlaps(Region region) {
         if (size() == 0) {
             return List.of();
@@ -366,7 +372,7 @@ public final class RegionIndex extends Regions {
     public Region remove(long id) {
         Region region = get(id);
         if (region != null) {
-            overlapKeys = null;
+            forgetOverlaps();
             forget(region);
         }
         return region;

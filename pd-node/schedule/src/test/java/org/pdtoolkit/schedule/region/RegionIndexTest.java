@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -319,5 +320,14 @@ class RegionIndexTest {
         }
         assertEquals(all, walked);
         assertEquals(List.of(), index.page(last, 9));
+    }
+
+    @Test
+    void replacedRegionsAreNotKeptInTheHeap() {
+        index.put(region(1, "a", "b", 1, 1));
+        WeakReference<Region> replaced =
+                new WeakReference<>(index.put(region(2, "a", "c", 2, 1)).get(0));
+        System.gc();
+        assertTrue(replaced.refersTo(null));
     }
 }

@@ -33,7 +33,7 @@ record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
      *     revision instead of failing
      */
     static SnapshotSource choose(Connection connection, boolean allowStale) {
-        if (allowStale && connection.endpoints().size() > 1) {
+        if (connection.endpoints().size() > 1) {
             requireOneHistory(connection);
         }
         GrpcCall grpc = GrpcCall.rescuing(connection);
@@ -78,7 +78,9 @@ record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
                         + " saves the newest data that they have");
     }
 
-    /** Keeps a rescue from saving, say, the empty cluster that runs beside an only copy. */
+    /**
+     * Keeps a rescue or a backup from saving, say, the empty cluster that runs beside an only copy.
+     */
     private static void requireOneHistory(Connection connection) {
         List<String> given = connection.endpoints().stream().map(Endpoint::base).toList();
         List<HistoryGroup> groups =
