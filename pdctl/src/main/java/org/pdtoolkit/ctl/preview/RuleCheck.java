@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.RegionRuns;
 import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.schedule.query.PlacementCheck;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
@@ -90,7 +91,7 @@ public final class RuleCheck {
         RegionFit fit = RegionFit.of(model.cluster.stores(), applied, region);
         String problem = fit.orphans().isEmpty() ? "" : "has a peer that no rule needs";
         for (RegionFit.RuleFit one : fit.rules()) {
-            boolean met = one.satisfied() && isIsolated(one);
+            boolean met = one.defects() == 0;
             counts.merge(one.rule(), new Count(1, met ? 0 : 1), Count::plus);
             problem =
                     met ? problem : "does not meet " + one.rule().groupId() + "/" + one.rule().id();
@@ -98,16 +99,9 @@ public final class RuleCheck {
         return problem;
     }
 
-    /** Returns whether the peers differ in the location labels down to the isolation level. */
-    private static boolean isIsolated(RegionFit.RuleFit fit) {
-        List<String> labels = fit.rule().locationLabels();
-        List<String> levels = labels.subList(0, labels.indexOf(fit.rule().isolationLevel()) + 1);
-        return levels.isEmpty()
-                || fit.stores().size()
-                        == fit.stores().stream()
-                                .map(store -> levels.stream().map(store.info()::label).toList())
-                                .distinct()
-                                .count();
+    /** Returns the test of {@code region --check misplaced}. */
+    public Predicate<Region> misplaced() {
+        return new PlacementCheck(model.cluster);
     }
 
     /** Returns the counts by rule, in the order of first use. */

@@ -62,6 +62,7 @@ public final class DryRun implements PdScheduling, PdKv {
     private final Map<String, Optional<Bytes>> writes = new ConcurrentHashMap<>();
     private final List<Effect> effects = new CopyOnWriteArrayList<>();
     private final List<String> unchecked = new CopyOnWriteArrayList<>();
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
 
     /** The paths that the reported requests have written. */
     private final Set<String> paths = ConcurrentHashMap.newKeySet();
@@ -129,6 +130,7 @@ public final class DryRun implements PdScheduling, PdKv {
             paths.clear();
             effects.clear();
             unchecked.clear();
+            warnings.clear();
         }
     }
 
@@ -181,6 +183,9 @@ public final class DryRun implements PdScheduling, PdKv {
             throw new ApiException(RequestErrors.OPERATOR_EXISTS);
         }
         for (Operator operator : planned) {
+            if (!operator.layoutChange().allowed()) {
+                warnings.add(operator.layoutChange().warning());
+            }
             reportOperator(
                     operator.regionId(), state.operators().get(operator.regionId()), operator);
         }
@@ -262,9 +267,9 @@ public final class DryRun implements PdScheduling, PdKv {
         }
         List<String> unknown = new ArrayList<>(unchecked);
         unknown.addAll(outcome.unchecked());
-        return new Preview(
-                changes,
-                new Outcome(outcome.regions(), outcome.warnings(), unknown, outcome.plan()));
+        List<String> risks = new ArrayList<>(outcome.warnings());
+        risks.addAll(warnings);
+        return new Preview(changes, new Outcome(outcome.regions(), risks, unknown, outcome.plan()));
     }
 
     @Override

@@ -75,6 +75,9 @@ public final class Explanations {
         Operator running = state.operators().get(id);
         if (running != null) {
             findings.add(Finding.remark("operators", "running: " + summary(running), 0));
+            if (!running.layoutChange().allowed()) {
+                findings.add(Finding.remark("operators", running.layoutChange().warning(), 0));
+            }
         }
         // Without a quorum, the checkers would judge a heartbeat from before the failure.
         if (!lost.isEmpty()) {
@@ -108,6 +111,7 @@ public final class Explanations {
         if (running == null) {
             findings.addAll(repair.missingTargets(region, next));
         }
+        findings.addAll(repair.strandedLeader(region));
         findings.addAll(MergeDiagnosis.of(state, region));
         findings.addAll(remarks);
         for (Operator operator : next) {

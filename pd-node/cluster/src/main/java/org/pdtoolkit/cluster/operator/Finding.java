@@ -52,7 +52,8 @@ public record Finding(
         PREFERRED_STORE,
         STORE_UNREGISTERED,
         NO_MERGE,
-        STORE_REFUSED;
+        STORE_REFUSED,
+        LEADER_MISPLACED;
 
         /** Returns the name in the HTTP API, such as {@code no-quorum}. */
         public String text() {

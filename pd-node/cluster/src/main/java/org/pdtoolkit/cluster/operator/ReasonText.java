@@ -91,6 +91,8 @@ final class ReasonText {
             case NO_TARGET_REGION -> "no adjacent region is eligible for a merge";
             case REGION_AT_RISK -> "the change would make the region lose its quorum or a replica";
             case REGION_FITS -> "the region's replicas satisfy " + replicaPolicy();
+            case REGION_NOT_ISOLATED ->
+                    "two replicas share a location that isolation-level forbids";
             case REGION_RECENTLY_MERGED -> "the region's followers may still be applying a merge";
             case REGION_RECENTLY_SPLIT ->
                     "the region was split too recently to be merged; see "

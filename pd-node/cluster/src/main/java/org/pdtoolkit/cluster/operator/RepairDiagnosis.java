@@ -1,6 +1,7 @@
 package org.pdtoolkit.cluster.operator;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.outage.RegionHealth;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.LayoutJudge;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
@@ -188,6 +190,31 @@ final class RepairDiagnosis {
             }
         }
         return found;
+    }
+
+    /** Returns a finding if the rules want the leader on stores that take no leaders now. */
+    List<Finding> strandedLeader(Region region) {
+        LayoutJudge judge = Replicas.judge(cluster, region);
+        if (!region.hasLeader() || !judge.placesLeader()) {
+            return List.of();
+        }
+        List<Long> voters =
+                region.peers().stream().filter(Peer::canLead).map(Peer::storeId).toList();
+        List<Long> wanted = judge.bestLeaders(region.peers(), voters);
+        if (wanted.isEmpty()
+                || wanted.contains(region.leaderStoreId())
+                || !Collections.disjoint(wanted, Replicas.leaderCandidates(cluster, region))) {
+            return List.of();
+        }
+        String text =
+                "the placement rules want the leader on %s, which cannot take it now"
+                        .formatted(ReasonText.stores(wanted));
+        return List.of(
+                Finding.of(SOURCE, Cause.LEADER_MISPLACED, text)
+                        .onStore(wanted.get(0))
+                        .blocks(
+                                "end the store's eviction or fault: pdctl explain store "
+                                        + Long.toUnsignedString(wanted.get(0))));
     }
 
     /**

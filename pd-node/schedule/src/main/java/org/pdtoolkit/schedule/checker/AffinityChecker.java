@@ -22,11 +22,7 @@ import org.pdtoolkit.schedule.option.RegionSizes;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.rule.Isolation;
 import org.pdtoolkit.schedule.rule.RegionFit;
-import org.pdtoolkit.schedule.rule.RegionFit.RuleFit;
-import org.pdtoolkit.schedule.rule.Rule;
-import org.pdtoolkit.schedule.store.Store;
 
 /**
  * Moves the regions of an affinity group to the group's stores, and merges regions that are already
@@ -132,24 +128,7 @@ final class AffinityChecker {
             return false;
         }
         RegionFit fit = Replicas.fit(cluster, region);
-        return fit.satisfied()
-                && fit.rules().stream().allMatch(AffinityChecker::isolated)
-                && rules.check(region, fit, DiagnosisListener.SILENT) == null;
-    }
-
-    private static boolean isolated(RuleFit served) {
-        Rule rule = served.rule();
-        if (rule.locationLabels().isEmpty() || rule.isolationLevel().isEmpty()) {
-            return true;
-        }
-        for (Store store : served.stores()) {
-            List<Store> others = new ArrayList<>(served.stores());
-            others.remove(store);
-            if (Isolation.shared(store, others, rule.locationLabels(), rule.isolationLevel())) {
-                return false;
-            }
-        }
-        return true;
+        return fit.valid() && rules.check(region, fit, DiagnosisListener.SILENT) == null;
     }
 
     /**

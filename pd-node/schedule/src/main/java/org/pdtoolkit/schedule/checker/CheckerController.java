@@ -175,8 +175,9 @@ public final class CheckerController {
         Operator operator = rules.check(region, fit, trail);
         trail.onChecked(RuleChecker.NAME, operator != null);
         if (operator == null && fit.satisfied() && !needsRepair(region, fit)) {
-            recordSkip(RuleChecker.NAME, Reason.REGION_FITS, region, trail);
-            if (!pending.isQueued(region.id())) {
+            Reason reason = fit.valid() ? Reason.REGION_FITS : Reason.REGION_NOT_ISOLATED;
+            recordSkip(RuleChecker.NAME, reason, region, trail);
+            if (!pending.isQueued(region.id()) && !rules.refused()) {
                 pending.stopWaiting(region.id());
                 // A forecast explains the leader's regions on another thread, under other settings.
                 fitCache.add(region, explaining ? 0 : print);

@@ -74,8 +74,10 @@ final class MergeChecker {
             return List.of();
         }
         try {
-            return OperatorFactory.mergePair(
-                    cluster, region, target, "merge-region", OperatorKind.MERGE);
+            List<Operator> pair =
+                    OperatorFactory.mergePair(
+                            cluster, region, target, "merge-region", OperatorKind.MERGE);
+            return List.of(pair.get(0).withinRules(), pair.get(1));
         } catch (OperatorRefused e) {
             trail.onSkipped(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
             return List.of();

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
+import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
@@ -19,7 +20,8 @@ import org.pdtoolkit.schedule.store.Store;
  * A peer that a region needs, with the result of the checkers' search for a target store. For
  * diagnosis: the search ignores schedule limits and halts, and changes nothing.
  *
- * @param replaces the store of the Offline or down peer to replace; 0 for an additional peer
+ * @param replaces the store of the Offline, down or crowded peer to replace; 0 for an additional
+ *     peer
  * @param target the selected store, or null if there is none
  * @param temporary whether a suitable store exists but is busy, throttled or disconnected
  * @param waitMillis if the peer waits for a better store although another could take it, the time
@@ -40,37 +42,59 @@ public record MissingPeer(
         RegionFit fit = Replicas.fit(cluster, region);
         for (RuleFit served : fit.rules()) {
             if (Replicas.lacksPeer(cluster, region, fit, served)) {
-                missing.add(search(cluster, region, served, 0));
+                missing.add(search(cluster, region, served.rule(), served.stores(), 0));
             }
+            List<Store> isolated = served.isolated();
             for (Peer peer : served.peers()) {
-                Store store = cluster.stores().get(peer.storeId());
-                boolean down = Replicas.lost(cluster, region, peer);
-                if (!store.up() || (down && !RepairHold.holds(cluster, region, peer))) {
-                    missing.add(search(cluster, region, served, store.id()));
+                if (isDue(cluster, region, peer)
+                        || !isolated.contains(cluster.stores().get(peer.storeId()))) {
+                    missing.add(
+                            search(
+                                    cluster,
+                                    region,
+                                    served.rule(),
+                                    served.stores(),
+                                    peer.storeId()));
                 }
             }
         }
-        return missing;
+        if (!cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
+                || missing.stream().allMatch(peer -> peer.target != null || peer.temporary)) {
+            return missing;
+        }
+        List<LayoutRepair.Vacancy> vacancies = new LayoutRepair(cluster, region).vacancies();
+        return vacancies.size() < missing.size()
+                ? missing
+                : vacancies.stream()
+                        .map(one -> search(cluster, region, one.rule(), one.others(), 0))
+                        .toList();
+    }
+
+    /** Returns whether a peer must be replaced, because its store is leaving or down. */
+    static boolean isDue(Cluster cluster, Region region, Peer peer) {
+        Store store = cluster.stores().get(peer.storeId());
+        return store == null
+                || !store.up()
+                || (Replicas.lost(cluster, region, peer)
+                        && !RepairHold.holds(cluster, region, peer));
     }
 
     private static MissingPeer search(
-            Cluster cluster, Region region, RuleFit served, long replaces) {
+            Cluster cluster, Region region, Rule rule, List<Store> stores, long replaces) {
         Map<Long, Reason> skipped = new TreeMap<>(Long::compareUnsigned);
         StorePicker picker =
                 new StorePicker(
                         cluster,
                         region,
-                        served.rule(),
+                        rule,
                         false,
                         storeId -> 0,
                         RuleChecker.NAME,
                         (by, reason, regionId, storeId) -> skipped.put(storeId, reason));
         StorePicker.Pick pick =
-                replaces == 0
-                        ? picker.toAdd(served.stores())
-                        : picker.toReplace(served.stores(), replaces);
+                replaces == 0 ? picker.toAdd(stores) : picker.toReplace(stores, replaces);
         return new MissingPeer(
-                served.rule(),
+                rule,
                 replaces,
                 pick.store(),
                 pick.temporarilyUnavailable(),

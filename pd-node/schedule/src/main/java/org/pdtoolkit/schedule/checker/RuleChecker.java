@@ -18,7 +18,7 @@ import org.pdtoolkit.schedule.rule.Rule;
 /**
  * Makes regions satisfy their placement rules. {@link OrphanRepair} first handles peers that match
  * no rule, then {@link RuleRepair} handles each rule. A rule that cannot be repaired does not block
- * the next rule.
+ * the next rule. {@link LayoutRepair} handles what remains.
  *
  * <p>Corresponds to PD's pkg/schedule/checker/rule_checker.go.
  */
@@ -42,6 +42,11 @@ final class RuleChecker {
     private final Map<Long, Integer> leaderMoves = new HashMap<>();
 
     private long lastLeaderMove;
+
+    /** Whether a repair of the region that is being checked waits for a store or a limit. */
+    private boolean waits;
+
+    private boolean refused;
 
     /** The time at which a witness of each region last became a full peer. */
     private final Map<Long, Long> fullPeers = new HashMap<>();
@@ -79,29 +84,51 @@ final class RuleChecker {
         OrphanRepair orphans = new OrphanRepair(cluster, region, fit, trail);
         RuleRepair repair = new RuleRepair(cluster, region, fit, orphans, this, trail);
         boolean atRisk = false;
+        waits = false;
+        refused = false;
         for (int i = -1; i < fit.rules().size(); i++) {
             try {
                 Operator operator = i < 0 ? orphans.repair() : repair.repair(fit.rules().get(i));
-                if (operator != null && Hazards.ofOperator(cluster, region, operator) == null) {
+                if (operator != null
+                        && Hazards.ofOperator(cluster, region, operator.withinRules()) == null) {
                     return operator;
                 }
                 atRisk |= operator != null;
             } catch (OperatorRefused e) {
-                trail.onSkipped(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
+                onRefused(region, trail);
             }
         }
+        Operator operator = null;
         if (atRisk) {
             // The repair is unsafe for the region, so skip it and try to remove an orphan on a down
             // store instead. PD would run the repair anyway and leave the region unable to write.
             trail.onSkipped(NAME, Reason.REGION_AT_RISK, region.id(), 0);
-            return orphans.removeDownOrphan();
+            operator = orphans.removeDownOrphan();
         }
-        return null;
+        boolean settled =
+                fit.valid()
+                        && region.peers().stream()
+                                .noneMatch(peer -> MissingPeer.isDue(cluster, region, peer));
+        return operator != null || waits || settled
+                ? operator
+                : new LayoutRepair(cluster, region).repair(this, trail);
+    }
+
+    /** Records that a repair of the region could not be built. */
+    void onRefused(Region region, DiagnosisListener trail) {
+        refused = true;
+        trail.onSkipped(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
+    }
+
+    /** Returns whether the last check found a repair that a passing state may have prevented. */
+    boolean refused() {
+        return refused;
     }
 
     /** Records that no target store was found for the region. */
     void noStore(Region region, StorePicker.Pick pick) {
         if (pick.temporarilyUnavailable()) {
+            waits = true;
             waiting.recheckSoon(region.id());
         } else {
             waiting.waitForStore(region.id());
@@ -110,7 +137,9 @@ final class RuleChecker {
 
     /** Returns whether the peer's store limit allows its removal; if not, queues the region. */
     boolean mayRemove(Region region, Peer peer, DiagnosisListener trail) {
-        return waiting.mayRemove(region, peer, NAME, trail);
+        boolean may = waiting.mayRemove(region, peer, NAME, trail);
+        waits |= !may;
+        return may;
     }
 
     StorePicker picker(Region region, Rule rule, boolean witness, DiagnosisListener trail) {

@@ -1,6 +1,5 @@
 package org.pdtoolkit.schedule.checker;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -18,6 +17,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
+import org.pdtoolkit.schedule.rule.LayoutJudge;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.RegionFit.RuleFit;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -112,17 +112,6 @@ final class RuleRepair {
             return addTo(served.rule(), pick.store());
         }
         checker.noStore(region, pick);
-        // No store is free for this rule. If a store that the rule allows holds a peer of another
-        // rule, move that peer elsewhere to make room.
-        for (Peer peer : region.peers()) {
-            RuleFit other = fit.on(peer.storeId());
-            if (other != null
-                    && other != served
-                    && other.satisfied()
-                    && served.rule().allows(cluster.stores().get(peer.storeId()))) {
-                return replace(other, peer, "swap-fit");
-            }
-        }
         throw new OperatorRefused("no suitable store was found for the region's missing peer");
     }
 
@@ -199,8 +188,7 @@ final class RuleRepair {
     /**
      * Returns an operator that replaces the peer.
      *
-     * @param why the cause in the operator description: {@code down}, {@code offline} or {@code
-     *     swap-fit}
+     * @param why the cause in the operator description: {@code down} or {@code offline}
      */
     private Operator replace(RuleFit served, Peer peer, String why) {
         Rule rule = served.rule();
@@ -210,9 +198,8 @@ final class RuleRepair {
         boolean fast =
                 witnesses && !store.info().tiflash() && (why.equals("down") || rule.witness());
         StorePicker picker = picker(rule, fast);
-        if (!fit.orphans().isEmpty()
-                && !why.equals("swap-fit")
-                && picker.exhausted(served.stores(), store.id())) {
+        if (!fit.orphans().isEmpty() && picker.exhausted(served.stores(), store.id())) {
+
             // An orphan occupies the only store that is left, so use it even in a worse location.
             Operator operator =
                     orphans.replaceWithOrphan(
@@ -238,7 +225,11 @@ final class RuleRepair {
             throw new OperatorRefused("the peer's store has reached its remove-peer limit");
         }
         Peer added = newPeer(rule, pick.store(), fast);
-        Peer leader = region.leader().id() == peer.id() ? nextLeader(peer) : null;
+        // If the rules place the leader, the builder chooses it by the final layout.
+        Peer leader =
+                region.leader().id() == peer.id() && !judge().placesLeader()
+                        ? nextLeader(peer)
+                        : null;
         Operator operator;
         if (leader != null && leader.id() != peer.id()) {
             operator =
@@ -304,10 +295,10 @@ final class RuleRepair {
                     .build();
         }
         if (!leads && rule.role() == Rule.Role.LEADER) {
-            return transferLeader("fix-leader-role", List.of(peer));
+            return transferLeader("fix-leader-role", peer);
         }
         if (leads && rule.role() == Rule.Role.FOLLOWER) {
-            return transferLeader("fix-follower-role", region.peers());
+            return transferLeader("fix-follower-role", peer);
         }
         if (!peer.isLearner() && rule.role() == Rule.Role.LEARNER) {
             return OperatorBuilder.of(cluster, region, "fix-demote-voter")
@@ -328,14 +319,33 @@ final class RuleRepair {
                 : null;
     }
 
-    private Operator transferLeader(String description, List<Peer> candidates) {
-        for (Peer peer : candidates) {
-            if (mayLead(peer)) {
-                return OperatorFactory.transferLeader(cluster, region, description, peer.storeId());
+    /**
+     * Transfers the leader to a voter that the rules like better, if possible the preferred one.
+     */
+    private Operator transferLeader(String description, Peer preferred) {
+        List<Long> candidates =
+                region.peers().stream()
+                        .filter(
+                                peer ->
+                                        region.down(peer.id()) == null
+                                                && !region.isPending(peer.id()))
+                        .filter(this::mayLead)
+                        .map(Peer::storeId)
+                        .toList();
+        List<Long> best = judge().bestLeaders(region.peers(), candidates);
+        if (!best.isEmpty() && !best.contains(region.leaderStoreId())) {
+            long to = best.contains(preferred.storeId()) ? preferred.storeId() : best.get(0);
+            Operator operator = OperatorFactory.transferLeader(cluster, region, description, to);
+            if (operator.layoutChange().improves()) {
+                return operator;
             }
         }
         throw new OperatorRefused(
                 "cannot transfer the leader: no peer is eligible to lead the region");
+    }
+
+    private LayoutJudge judge() {
+        return Replicas.judge(cluster, region, fit.rules().stream().map(RuleFit::rule).toList());
     }
 
     private Operator switchWitness(String description, Peer peer, boolean witness) {
@@ -354,8 +364,7 @@ final class RuleRepair {
         if (old.store() == null) {
             return null;
         }
-        StorePicker.Pick better =
-                picker.toImprove(comparable(served.rule(), old.store()), old.store());
+        StorePicker.Pick better = picker.toImprove(fit.neighbours(served), old.store());
         if (better.temporarilyUnavailable()
                 || (better.store() != null && old.temporarilyUnavailable())) {
             checker.noStore(region, StorePicker.Pick.LATER);
@@ -370,25 +379,6 @@ final class RuleRepair {
                         old.store().id(),
                         newPeer(served.rule(), better.store(), asWitness(served.rule())),
                         OperatorKind.REPLICA);
-    }
-
-    /**
-     * Returns the stores of those peers that have the same engine (TiKV or TiFlash) as the store
-     * {@code like}. Only peers whose placement rule has the same role as {@code rule} are included.
-     */
-    private List<Store> comparable(Rule rule, Store like) {
-        List<Store> stores = new ArrayList<>();
-        for (Peer peer : region.peers()) {
-            Store store = cluster.stores().get(peer.storeId());
-            if (store != null
-                    && store.info().label("engine").equals(like.info().label("engine"))
-                    && fit.rules().stream()
-                            .map(RuleFit::rule)
-                            .anyMatch(r -> r.role() == rule.role() && r.allows(store))) {
-                stores.add(store);
-            }
-        }
-        return stores;
     }
 
     private StorePicker picker(Rule rule, boolean witness) {

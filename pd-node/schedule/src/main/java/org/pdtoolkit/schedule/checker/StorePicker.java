@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreScores;
 import org.pdtoolkit.schedule.option.Setting;
@@ -102,7 +103,7 @@ final class StorePicker {
      * @param others the stores of the peers from which the new peer should be isolated
      */
     Pick toAdd(List<Store> others) {
-        return find(others, others, ANYWHERE, 0);
+        return find(others, others, ANYWHERE, 0, rule.role() == Rule.Role.LEADER);
     }
 
     /** Selects a store to replace {@code old}, even if the isolation gets worse. */
@@ -110,7 +111,26 @@ final class StorePicker {
         List<Store> others = without(all, old);
         // If the region has no other peer, prefer a store in a different location from the old
         // store, but do not require one.
-        return find(others.isEmpty() ? all : others, others, ANYWHERE, drainWaitMillis(old));
+        return find(
+                others.isEmpty() ? all : others,
+                others,
+                ANYWHERE,
+                drainWaitMillis(old),
+                mustLead(old));
+    }
+
+    /**
+     * Returns whether the peer that replaces the one on {@code old} may have to take the leader.
+     */
+    private boolean mustLead(long old) {
+        if (rule.role() == Rule.Role.LEADER) {
+            return true;
+        }
+        return region.hasLeader()
+                && region.leaderStoreId() == old
+                && (rule.count() == 1
+                        || Replicas.leaderCandidates(cluster, region).stream()
+                                .allMatch(id -> id == old));
     }
 
     /**
@@ -150,7 +170,12 @@ final class StorePicker {
         // Search all stores only if the old store shares its top-level location with another peer.
         // Otherwise the isolation is already the best possible, as it is for most regions.
         return shares
-                ? find(others, others, Isolation.towards(old, others, rule.locationLabels()), 0)
+                ? find(
+                        others,
+                        others,
+                        Isolation.towards(old, others, rule.locationLabels()),
+                        0,
+                        mustLead(old.id()))
                 : Pick.NONE;
     }
 
@@ -158,7 +183,12 @@ final class StorePicker {
         return stores.stream().filter(store -> store.id() != id).toList();
     }
 
-    private Pick find(List<Store> ranked, List<Store> isolated, double above, long drainMillis) {
+    private Pick find(
+            List<Store> ranked,
+            List<Store> isolated,
+            double above,
+            long drainMillis,
+            boolean leads) {
         List<Store> suitable = new ArrayList<>();
         for (Store store : cluster.stores().all()) {
             Reason reason = rejectReason(store, isolated);
@@ -174,7 +204,7 @@ final class StorePicker {
         if (suitable.isEmpty()) {
             return Pick.NONE;
         }
-        suitable = withoutOverdue(suitable);
+        suitable = withoutOverdue(leads ? takingLeaders(suitable) : suitable);
         List<Store> furthest = furthest(suitable, ranked);
         List<Store> available = available(withoutStalled(furthest));
         if (available.isEmpty()) {
@@ -194,6 +224,21 @@ final class StorePicker {
             return new Pick(null, true, drainMillis);
         }
         return new Pick(target, false);
+    }
+
+    /** Drops the stores whose leaders are evicted, unless there are no others. */
+    private List<Store> takingLeaders(List<Store> stores) {
+        List<Store> taking =
+                stores.stream()
+                        .filter(
+                                store ->
+                                        StoreFilter.checkPermanent(
+                                                        cluster,
+                                                        store,
+                                                        StoreFilter.Role.LEADER_TARGET)
+                                                == null)
+                        .toList();
+        return taking.isEmpty() ? stores : taking;
     }
 
     private double distance(Store store, List<Store> ranked) {
@@ -293,7 +338,7 @@ final class StorePicker {
             if (alike && store.removing()) {
                 long size = cluster.regions().onStore(store.id()).sizeMib();
                 leaving += (double) (size + pendingMib.applyAsLong(store.id()));
-            } else if (alike && stateReason(store) == null && emptier.test(store)) {
+            } else if (alike && stateReason(cluster, store) == null && emptier.test(store)) {
                 receivers.add(store);
             }
         }
@@ -343,11 +388,12 @@ final class StorePicker {
         if (region.peerOn(store.id()) != null) {
             return Reason.STORE_ALREADY_HAS_PEER;
         }
-        Reason reason = stateReason(store);
+        Reason reason = stateReason(cluster, store);
         return reason == null ? placementReason(store, isolated) : reason;
     }
 
-    private Reason stateReason(Store store) {
+    /** Returns the lasting state that keeps repairs off a store, or null. */
+    static Reason stateReason(Cluster cluster, Store store) {
         if (StoreFilter.lowSpace(cluster, store)) {
             return Reason.STORE_LOW_SPACE;
         }
@@ -358,10 +404,7 @@ final class StorePicker {
     }
 
     private Reason placementReason(Store store, List<Store> isolated) {
-        if (!rule.locationLabels().isEmpty()
-                && !rule.isolationLevel().isEmpty()
-                && Isolation.shared(
-                        store, isolated, rule.locationLabels(), rule.isolationLevel())) {
+        if (Isolation.shared(rule, store, isolated)) {
             return Reason.STORE_NOT_MATCH_ISOLATION;
         }
         // Label constraints apply only if placement rules are enabled.

@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.cluster;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,10 @@ public final class PeerShare {
     private final StoreWeights.ByRule weights;
     private final Part part;
     private final Map<Rule, Double> demand = new LinkedHashMap<>();
+
+    /** Each store's share of the leaders, by store id. */
+    private final Map<Long, Double> leaders = new HashMap<>();
+
     private long regions;
 
     /**
@@ -34,16 +39,30 @@ public final class PeerShare {
         this.part = part;
         for (KeySpan span : spans) {
             regions += cluster.regions().count(span);
-            RuleDemand.of(cluster.rules(), span, cluster.regions()::count)
-                    .forEach((rule, count) -> demand.merge(rule, count, Double::sum));
+            if (part == Part.LEADER) {
+                RuleDemand.together(cluster.rules(), span, cluster.regions()::count)
+                        .forEach((rules, count) -> addLeaders(Rule.leading(rules), count, stores));
+            } else {
+                RuleDemand.of(cluster.rules(), span, cluster.regions()::count)
+                        .forEach((rule, count) -> demand.merge(rule, count, Double::sum));
+            }
         }
+    }
+
+    /** A region has one leader, however many of its rules may hold it. */
+    private void addLeaders(List<Rule> rules, double count, List<Store> stores) {
+        List<Store> allowed =
+                stores.stream()
+                        .filter(store -> rules.stream().anyMatch(rule -> rule.allows(store)))
+                        .toList();
+        allowed.forEach(store -> leaders.merge(store.id(), count / allowed.size(), Double::sum));
     }
 
     public double of(Store store) {
         if (!cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)) {
             return regions * perRegion(store, weights.withoutRules());
         }
-        double share = 0;
+        double share = leaders.getOrDefault(store.id(), 0.0);
         for (Map.Entry<Rule, Double> kind : demand.entrySet()) {
             Rule rule = kind.getKey();
             if (counts(rule) && rule.allows(store)) {
@@ -54,11 +73,7 @@ public final class PeerShare {
     }
 
     private boolean counts(Rule rule) {
-        return switch (part) {
-            case LEADER -> rule.role().mayLead();
-            case LEARNER -> rule.role() == Rule.Role.LEARNER;
-            default -> true;
-        };
+        return part != Part.LEARNER || rule.role() == Rule.Role.LEARNER;
     }
 
     private double perRegion(Store store, StoreWeights among) {

@@ -47,6 +47,8 @@ public enum Reason {
     REGION_AT_RISK("RegionAtRisk"),
     /** The region's replicas already satisfy the placement rules. */
     REGION_FITS("RegionFitsRules"),
+    /** Two peers share a location that the isolation level forbids, and none can move now. */
+    REGION_NOT_ISOLATED("RegionNotIsolated"),
     REGION_RECENTLY_SPLIT("RegionRecentlySplit"),
     REGION_RECENTLY_MERGED("RegionRecentlyMerged"),
     /** A split of the region was requested but did not happen. */

@@ -1,13 +1,17 @@
 package org.pdtoolkit.schedule.cluster;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions;
+import org.pdtoolkit.schedule.rule.LayoutJudge;
+import org.pdtoolkit.schedule.rule.LayoutJudge.Standing;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleSet;
+import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment;
 
@@ -100,6 +104,49 @@ public final class Replicas {
         return cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
                 ? cluster.rules().of(region)
                 : List.of(RuleSet.defaultRule(cluster.settings()));
+    }
+
+    /**
+     * Returns the judge of the region's layouts. Peers that are unhealthy or leaving are failing.
+     */
+    public static LayoutJudge judge(Cluster cluster, Region region) {
+        return judge(cluster, region, rules(cluster, region));
+    }
+
+    /** Like {@link #judge(Cluster, Region)}, for a caller that has the region's rules. */
+    public static LayoutJudge judge(Cluster cluster, Region region, List<Rule> rules) {
+        return new LayoutJudge(
+                cluster.stores(),
+                rules,
+                peer -> sound(cluster, region, peer) ? Standing.SOUND : Standing.FAILING);
+    }
+
+    private static boolean sound(Cluster cluster, Region region, Peer planned) {
+        Store store = cluster.stores().get(planned.storeId());
+        if (store == null || !store.up() || store.inMaintenance() || store.silent(cluster.now())) {
+            return false;
+        }
+        Peer peer = region.healthy() ? null : region.peerOn(store.id());
+        // A learner is promoted only when it has caught up.
+        return peer == null
+                || (region.down(peer.id()) == null
+                        && (!region.isPending(peer.id()) || peer.role() != planned.role()));
+    }
+
+    /** Returns the stores of the healthy voters that take leaders now, whatever the rules say. */
+    public static List<Long> leaderCandidates(Cluster cluster, Region region) {
+        List<Long> stores = new ArrayList<>();
+        for (Peer peer : region.peers()) {
+            Store store = cluster.stores().get(peer.storeId());
+            if (peer.canLead()
+                    && sound(cluster, region, peer)
+                    && StoreFilter.check(
+                                    cluster, store, StoreFilter.Role.LEADER_TARGET, Priority.HIGH)
+                            == null) {
+                stores.add(store.id());
+            }
+        }
+        return stores;
     }
 
     /** Matches the region's peers to its {@link #rules}. */

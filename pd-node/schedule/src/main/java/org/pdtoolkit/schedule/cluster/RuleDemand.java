@@ -28,6 +28,17 @@ final class RuleDemand {
      */
     static Map<Rule, Double> of(RuleSet rules, KeySpan span, ToDoubleFunction<KeySpan> amount) {
         Map<Rule, Double> demand = new LinkedHashMap<>();
+        together(rules, span, amount)
+                .forEach(
+                        (kinds, size) ->
+                                kinds.forEach(kind -> demand.merge(kind, size, Double::sum)));
+        return demand;
+    }
+
+    /** Like {@link #of}, but for each list of rules that apply to the same keys. */
+    static Map<List<Rule>, Double> together(
+            RuleSet rules, KeySpan span, ToDoubleFunction<KeySpan> amount) {
+        Map<List<Rule>, Double> demand = new LinkedHashMap<>();
         Bytes start = span.start();
         List<Bytes> ends = new ArrayList<>(rules.splitKeys(span));
         ends.add(span.end());
@@ -35,7 +46,10 @@ final class RuleDemand {
             KeySpan segment = new KeySpan(start, end);
             double size = amount.applyAsDouble(segment);
             if (size > 0) {
-                rules.of(segment).forEach(rule -> demand.merge(kind(rule), size, Double::sum));
+                demand.merge(
+                        rules.of(segment).stream().map(RuleDemand::kind).toList(),
+                        size,
+                        Double::sum);
             }
             start = end;
         }

@@ -19,6 +19,7 @@ import org.pdtoolkit.schedule.forecast.RepairRun.Tracked;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.Isolation;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.RegionFit.RuleFit;
@@ -68,10 +69,8 @@ final class Obstacles {
         boolean incomplete = fit.orphans().size() > old.orphans().size();
         for (RuleFit served : fit.rules()) {
             List<Store> staying =
-                    RegionNeeds.isolated(served).stream()
-                            .filter(store -> !change.drains(store.id()))
-                            .toList();
-            if (RegionNeeds.defects(served) > defectsBefore(old, served.rule())
+                    served.isolated().stream().filter(store -> !change.drains(store.id())).toList();
+            if (served.defects() > defectsBefore(old, served.rule())
                     || served.stores().stream().anyMatch(store -> change.drains(store.id()))) {
                 incomplete = true;
                 if (staying.size() < served.rule().count()) {
@@ -96,7 +95,7 @@ final class Obstacles {
     private static int defectsBefore(RegionFit old, Rule rule) {
         for (RuleFit served : old.rules()) {
             if (RegionNeeds.samePlacement(served.rule(), rule)) {
-                return RegionNeeds.defects(served);
+                return served.defects();
             }
         }
         return 0;
@@ -133,7 +132,7 @@ final class Obstacles {
     }
 
     private Cause rejection(Rule rule, Store store, List<Store> staying) {
-        if (RegionNeeds.violatesIsolation(rule, store, staying)) {
+        if (Isolation.shared(rule, store, staying)) {
             return Cause.ISOLATION;
         }
         if (StoreFilter.specialTarget(store) != null) {

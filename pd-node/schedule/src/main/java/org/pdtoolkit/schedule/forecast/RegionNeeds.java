@@ -1,6 +1,5 @@
 package org.pdtoolkit.schedule.forecast;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Peer;
@@ -15,7 +14,7 @@ import org.pdtoolkit.schedule.store.Store;
  * A summary of how a region differs from its rules. It selects the regions on which the checkers
  * are run, and does not predict what they do.
  *
- * @param defects the sum of {@link #defects(RuleFit)} over the rules
+ * @param defects the sum of {@link RuleFit#defects} over the rules
  * @param leaving the peers on stores that are not Up
  * @param sharesLocation whether two peers of a rule share their top-level location, so that a
  *     better location may exist
@@ -23,10 +22,10 @@ import org.pdtoolkit.schedule.store.Store;
 record RegionNeeds(int defects, int orphans, int leaving, boolean sharesLocation) {
 
     static RegionNeeds of(Cluster cluster, Region region, RegionFit fit) {
-        int defects = 0;
+
         boolean shares = false;
         for (RuleFit served : fit.rules()) {
-            defects += defects(served);
+
             shares |= sharesLocation(served);
         }
         int leaving = 0;
@@ -34,45 +33,12 @@ record RegionNeeds(int defects, int orphans, int leaving, boolean sharesLocation
             Store store = cluster.stores().get(peer.storeId());
             leaving += store == null || !store.up() ? 1 : 0;
         }
-        return new RegionNeeds(defects, fit.orphans().size(), leaving, shares);
+        return new RegionNeeds(fit.defects(), fit.orphans().size(), leaving, shares);
     }
 
     /** Returns whether the region violates a rule or has a peer to replace. */
     boolean repair() {
         return defects + orphans + leaving > 0;
-    }
-
-    /** Counts the rule's peers that are missing, have a wrong role or violate its isolation. */
-    static int defects(RuleFit served) {
-        return served.rule().count()
-                - served.peers().size()
-                + served.otherRole().size()
-                + served.stores().size()
-                - isolated(served).size();
-    }
-
-    /** Returns the rule's stores, without those that share an isolated location with an earlier. */
-    static List<Store> isolated(RuleFit served) {
-        List<Store> stores = served.stores();
-        if (!isolates(served.rule())) {
-            return stores;
-        }
-        List<Store> apart = new ArrayList<>(stores.size());
-        for (Store store : stores) {
-            if (!violatesIsolation(served.rule(), store, apart)) {
-                apart.add(store);
-            }
-        }
-        return apart;
-    }
-
-    private static boolean isolates(Rule rule) {
-        return !rule.locationLabels().isEmpty() && !rule.isolationLevel().isEmpty();
-    }
-
-    static boolean violatesIsolation(Rule rule, Store store, List<Store> others) {
-        return isolates(rule)
-                && Isolation.shared(store, others, rule.locationLabels(), rule.isolationLevel());
     }
 
     private static boolean sharesLocation(RuleFit served) {

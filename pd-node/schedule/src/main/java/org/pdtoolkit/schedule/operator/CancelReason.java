@@ -16,12 +16,14 @@ public enum CancelReason {
     RELATED_MERGE_REGION("related merge region"),
     UNKNOWN("unknown"),
 
-    /** A remaining step needs a store that was removed or has sent no heartbeat for minutes. */
+    /** A remaining step needs a store that was removed or sends no heartbeats. */
     STORE_UNAVAILABLE("store unavailable"),
     /**
      * The operator's next command would make the region lose its quorum, a replica or its leader.
      */
     UNSAFE("unsafe"),
+    /** The operator's final layout is further from the placement rules than the present one. */
+    BREAKS_RULES("breaks placement rules"),
     /** The same operator has just failed on the region, or no peer id is available yet. */
     RETRY_LATER("retry later");
 

@@ -29,6 +29,9 @@ public final class Operator {
     /** The timestamp of an event that has not happened yet. */
     public static final long NOT_YET = Long.MIN_VALUE;
 
+    /** The key in {@link #info()} that says how the operator breaks the placement rules. */
+    public static final String WARNING = "warning";
+
     /** Starts the list of keys that ends the brief of a split. */
     static final String KEYS_PREFIX = " and keys [";
 
@@ -68,6 +71,7 @@ public final class Operator {
     private Operator partner;
     private Influence total;
     private boolean preempts;
+    private LayoutChange layoutChange = LayoutChange.NONE;
 
     Operator(
             String description,
@@ -184,6 +188,28 @@ public final class Operator {
 
     public Operator info(String name, String value) {
         info.put(name, value);
+        return this;
+    }
+
+    /** Returns the operator's effect under the placement rules at its creation. */
+    public LayoutChange layoutChange() {
+        return layoutChange;
+    }
+
+    Operator layoutChange(LayoutChange change) {
+        layoutChange = change;
+        return change.allowed() ? this : info(WARNING, change.warning());
+    }
+
+    /**
+     * Returns this operator, for a caller that has other choices if admission would refuse it.
+     *
+     * @throws OperatorRefused if the operator breaks the placement rules
+     */
+    public Operator withinRules() {
+        if (!layoutChange.allowed()) {
+            throw new OperatorRefused(layoutChange.warning());
+        }
         return this;
     }
 

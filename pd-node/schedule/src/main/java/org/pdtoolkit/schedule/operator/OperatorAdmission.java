@@ -48,6 +48,9 @@ final class OperatorAdmission {
         if (!region.epoch().equals(operator.epoch())) {
             return CancelReason.EPOCH_NOT_MATCH;
         }
+        if (!operator.layoutChange().allowed() && TargetCheck.chosenByPd(operator)) {
+            return CancelReason.BREAKS_RULES;
+        }
         Operator old = running.get(operator.regionId());
         if (old != null && old.priority().compareTo(operator.priority()) >= 0) {
             return CancelReason.ALREADY_EXIST;
@@ -67,6 +70,7 @@ final class OperatorAdmission {
             case EPOCH_NOT_MATCH -> OperatorEvent.EPOCH_NOT_MATCH;
             case ALREADY_EXIST -> OperatorEvent.ALREADY_HAVE;
             case EXCEED_WAIT_LIMIT -> OperatorEvent.EXCEED_MAX_WAITING;
+            case BREAKS_RULES -> OperatorEvent.UNSAFE;
             default -> OperatorEvent.UNEXPECTED_STATUS;
         };
     }

@@ -64,12 +64,21 @@ public final class OperatorBuilder {
 
     /** Like {@link #of}, but allows the joint state. Use this only for leader transfers. */
     static OperatorBuilder allowingJointState(Cluster cluster, Region region, String description) {
-        boolean ruled = cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
-        List<Rule> rules = ruled ? cluster.rules().of(region) : List.of();
-        if (ruled && rules.isEmpty()) {
+        List<Rule> rules = rulesOf(cluster, region);
+        if (rules.isEmpty() && cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)) {
             throw new OperatorRefused("cannot build operator for region match no placement rule");
         }
         return withRules(cluster, region, description, rules);
+    }
+
+    /** Like {@link #allowingJointState}, but also allows a region that matches no rule. */
+    static OperatorBuilder ofAnyRegion(Cluster cluster, Region region, String description) {
+        return withRules(cluster, region, description, rulesOf(cluster, region));
+    }
+
+    private static List<Rule> rulesOf(Cluster cluster, Region region) {
+        boolean ruled = cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
+        return ruled ? cluster.rules().of(region) : List.of();
     }
 
     /** Creates a builder that ignores placement rules. */
@@ -83,15 +92,6 @@ public final class OperatorBuilder {
             throw new OperatorRefused("cannot build operator for region with no leader");
         }
         return new OperatorBuilder(cluster, region, description, rules);
-    }
-
-    /** Returns whether an operator may transfer the leader to the peer without forcing it. */
-    public static boolean mayLead(Cluster cluster, Region region, Peer peer) {
-        try {
-            return of(cluster, region, "").draft().mayLead(peer, false);
-        } catch (OperatorRefused e) {
-            return false;
-        }
     }
 
     public OperatorBuilder add(Peer peer) {
@@ -249,7 +249,7 @@ public final class OperatorBuilder {
         return this;
     }
 
-    /** Skips the checks on the target leader's store, which then only has to exist. */
+    /** Skips the checks on the target leader's store. The final layout is still judged. */
     public OperatorBuilder forcedLeader() {
         forcedLeader = true;
         return this;
@@ -282,7 +282,8 @@ public final class OperatorBuilder {
         kinds.addAll(draft.kinds);
         Operator operator =
                 new Operator(description, brief, region, kinds, draft.steps, cluster.now());
-        return priority == null ? operator : operator.priority(priority);
+        return (priority == null ? operator : operator.priority(priority))
+                .layoutChange(draft.layoutChange(wanted.values()));
     }
 
     OperatorDraft draft() {

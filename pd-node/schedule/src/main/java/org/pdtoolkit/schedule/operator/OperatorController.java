@@ -144,7 +144,15 @@ public final class OperatorController {
     /** Returns whether the entry may enter the waiting queue, and cancels it otherwise. */
     private boolean accept(List<Operator> entry) {
         if (!backsOff(entry.get(0))) {
-            CancelReason against = admission.rejectReason(entry, false, watch);
+            // An administrator's own operators are not queued; shuffles only have their kind.
+            boolean allowed = entry.get(0).layoutChange().allowed();
+            CancelReason against =
+                    allowed
+                            ? admission.rejectReason(entry, false, watch)
+                            : CancelReason.BREAKS_RULES;
+            if (!allowed) {
+                backoff.failed(entry.get(0), cluster.now());
+            }
             if (against != null) {
                 entry.forEach(operator -> cancelUnstarted(operator, against));
                 return false;
@@ -244,12 +252,6 @@ public final class OperatorController {
             if (region == null) {
                 watch.onEvent(operator, OperatorEvent.DISAPPEAR);
                 cancel(operator, CancelReason.REGION_NOT_FOUND);
-            } else if (operator.partner() != null
-                    && isOlder(operator, region)
-                    && !operator.mergePrepared(region)) {
-                // The region's key range has changed, so the planned merge is no longer valid.
-                watch.onEvent(operator, OperatorEvent.DISAPPEAR);
-                cancel(operator, CancelReason.EPOCH_NOT_MATCH);
             } else {
                 dispatch(operator, region, false);
             }
@@ -275,6 +277,9 @@ public final class OperatorController {
         int done = operator.currentStep();
         long since = operator.stepStartedAt();
         Step step = operator.advance(region, cluster.now());
+        if (operator.currentStep() > done) {
+            resends.onStepFinished(operator, cluster.now());
+        }
         for (int i = done; i < operator.currentStep(); i++) {
             long millis = i == done ? cluster.now() - since : 0;
             watch.onStepFinished(operator, operator.steps().get(i), millis);
@@ -302,6 +307,10 @@ public final class OperatorController {
             // The source region has applied PrepareMerge and is about to disappear, so keep
             // waiting. Canceling the operator would let its neighbors choose it as a merge target.
             resends.schedule(operator, cluster.now());
+        } else if (operator.partner() != null && isOlder(operator, region)) {
+            // The region has split, or TiKV has rolled the merge back.
+            watch.onEvent(operator, OperatorEvent.DISAPPEAR);
+            cancel(operator, CancelReason.EPOCH_NOT_MATCH);
         } else {
             watch.onEvent(operator, OperatorEvent.CHECK);
             influence.update(operator, region);

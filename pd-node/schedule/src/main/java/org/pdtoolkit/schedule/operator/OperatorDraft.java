@@ -1,6 +1,7 @@
 package org.pdtoolkit.schedule.operator;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.PeerIds;
 import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.option.Feature;
 import org.pdtoolkit.schedule.option.Setting;
@@ -17,6 +19,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions;
+import org.pdtoolkit.schedule.rule.LayoutJudge;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
@@ -35,6 +38,8 @@ final class OperatorDraft {
 
     /** The region's placement rules. If empty, any store may hold the leader. */
     private final List<Rule> rules;
+
+    private final LayoutJudge judge;
 
     final TreeMap<Long, Peer> origin = new TreeMap<>(Long::compareUnsigned);
     final long originLeader;
@@ -76,6 +81,7 @@ final class OperatorDraft {
         this.cluster = cluster;
         this.region = region;
         this.rules = rules;
+        judge = Replicas.judge(cluster, region, rules);
         for (Peer peer : region.peers()) {
             origin.put(peer.storeId(), peer);
         }
@@ -234,11 +240,16 @@ final class OperatorDraft {
         Store store = cluster.stores().get(storeId);
         double weight = store == null ? 1 : Math.max(store.leaderWeight(), LEAST_WEIGHT);
         StoreRegions regions = cluster.regions().onStore(storeId);
+        boolean placed = judge.placesLeader();
+        int misplaced = placed ? judge.judge(target.values(), storeId).violations().leader() : 0;
+        int misplacedBefore = placed ? judge.judge(region).violations().leader() : 0;
         return new double[] {
             roles.get(storeId) == Rule.Role.LEADER ? 1 : 0,
             forcedLeader && !runs(storeId) ? 0 : 1,
+            -Math.max(misplaced, misplacedBefore),
             up(storeId) ? 1 : 0,
             storeId == currentLeader ? 1 : 0,
+            -misplaced,
             toPromote.containsKey(storeId) ? 0 : 1,
             -addedAfter(storeId),
             -regions.count(StoreRegions.Part.LEADER) / weight,
@@ -263,6 +274,17 @@ final class OperatorDraft {
      */
     int addedAfter(long storeId) {
         return addedAfter.getOrDefault(storeId, 0);
+    }
+
+    /** Judges the final peers, with each store on which the steps can leave the leader. */
+    LayoutChange layoutChange(Collection<Peer> peers) {
+        List<Long> last = new ArrayList<>(leaders);
+        if (!last.contains(currentLeader)) {
+            last.add(currentLeader);
+        }
+        return rules.isEmpty()
+                ? LayoutChange.NONE
+                : LayoutChange.of(cluster, region, judge, peers, last);
     }
 
     void transferLeader(long storeId) {

@@ -101,11 +101,20 @@ public final class OperatorFactory {
                 .build();
     }
 
-    /** Like {@link #transferLeader}, but also allows a store that rejects leaders. */
+    /**
+     * Like {@link #transferLeader}, but for a caller that has checked the stores itself, and also
+     * for a region without rules.
+     */
     public static Operator forceLeader(
-            Cluster cluster, Region region, String description, long to, OperatorKind... kinds) {
-        return OperatorBuilder.ignoringRules(cluster, region, description)
+            Cluster cluster,
+            Region region,
+            String description,
+            long to,
+            List<Long> any,
+            OperatorKind... kinds) {
+        return OperatorBuilder.ofAnyRegion(cluster, region, description)
                 .leader(to)
+                .leaders(any)
                 .forcedLeader()
                 .kinds(kinds)
                 .build();
@@ -215,6 +224,7 @@ public final class OperatorFactory {
         }
         Set<OperatorKind> all = setOf(kinds);
         List<Step> steps = new ArrayList<>();
+        LayoutChange change = LayoutChange.NONE;
         if (!samePlacement(source, target)) {
             Map<Long, Peer> peers = new TreeMap<>(Long::compareUnsigned);
             for (Peer peer : target.peers()) {
@@ -227,6 +237,7 @@ public final class OperatorFactory {
                             .build();
             steps.addAll(move.steps());
             all.addAll(move.kinds());
+            change = move.layoutChange();
         }
         steps.add(new MergeRegion(source, target, false));
         String brief =
@@ -234,7 +245,9 @@ public final class OperatorFactory {
                         + Long.toUnsignedString(source.id())
                         + " to "
                         + Long.toUnsignedString(target.id());
-        Operator active = new Operator(description, brief, source, all, steps, cluster.now());
+        Operator active =
+                new Operator(description, brief, source, all, steps, cluster.now())
+                        .layoutChange(change);
         return List.of(active, active.partner(target, new MergeRegion(source, target, true)));
     }
 

@@ -11,17 +11,37 @@ import java.util.PriorityQueue;
  * operator's start, and so resends commands that it has only just sent.
  *
  * <p>The delay between the repeats of one command doubles. A store's gRPC library buffers every
- * command, so repeats at a fixed rate would keep a slow store from ever catching up.
+ * command, so repeats would keep a slow store from ever catching up. A command is therefore
+ * repeated only if the store has executed a later one, or as the single probe of a store that has
+ * executed none for a while. That time belongs to the store, and outlasts the operators.
  */
 final class ResendQueue {
     private static final long FAST_MILLIS = 2_000;
     private static final long SLOW_MILLIS = 5_000;
     private static final long REPEAT_MILLIS_MAX = 30_000;
+    private static final long PROBE_MILLIS_MIN = 250;
 
     private record Resend(long at, Operator operator) {}
 
-    /** An operator's last command, and how long after it the same one may follow. */
-    private record Sent(int step, long storeId, long at, long delayMillis) {}
+    /**
+     * An operator's last command, and how long after it the same one may follow.
+     *
+     * @param first the number that the command had when it was first sent
+     * @param latest the number of its last repeat
+     */
+    private record Sent(
+            int step, long storeId, long at, long delayMillis, long first, long latest) {}
+
+    /** How a store keeps up with its commands, which are numbered in the order of sending. */
+    private static final class Progress {
+        /** The highest number of a command that the store is known to have executed. */
+        long executed;
+
+        /** The time of the last executed command or probe. */
+        long at;
+
+        long probeMillis;
+    }
 
     private final PriorityQueue<Resend> queue =
             new PriorityQueue<>(Comparator.comparingLong(Resend::at));
@@ -32,6 +52,8 @@ final class ResendQueue {
     private final Map<Long, Resend> last = new HashMap<>();
 
     private final Map<Long, Sent> sent = new HashMap<>();
+    private final Map<Long, Progress> stores = new HashMap<>();
+    private long commands;
 
     /** Schedules the operator's next check, with a shorter delay for fast steps. */
     void schedule(Operator operator, long now) {
@@ -55,7 +77,27 @@ final class ResendQueue {
     /** Returns whether the store was sent the current step's command too recently to repeat it. */
     boolean tooSoon(Operator operator, long storeId, long now) {
         Sent before = sameCommand(operator, storeId);
-        return before != null && now - before.at < before.delayMillis;
+        if (before == null) {
+            return false;
+        }
+        Progress store = progress(storeId);
+        return now - before.at < before.delayMillis
+                || (store.executed < before.latest && now - store.at < store.probeMillis);
+    }
+
+    private Progress progress(long storeId) {
+        return stores.computeIfAbsent(storeId, id -> new Progress());
+    }
+
+    /** Records that the operator's last command has taken effect. */
+    void onStepFinished(Operator operator, long now) {
+        Sent done = sent.remove(operator.regionId());
+        if (done != null) {
+            Progress store = progress(done.storeId);
+            store.executed = Math.max(store.executed, done.first);
+            store.at = now;
+            store.probeMillis = now - done.at <= FAST_MILLIS ? 0 : store.probeMillis / 2;
+        }
     }
 
     /**
@@ -69,7 +111,17 @@ final class ResendQueue {
                 before == null
                         ? interval(operator)
                         : Math.min(REPEAT_MILLIS_MAX, before.delayMillis * (reported ? 1 : 2));
-        sent.put(operator.regionId(), new Sent(operator.currentStep(), storeId, now, delay));
+        Progress store = progress(storeId);
+        if (before != null && !reported && store.executed < before.latest) {
+            store.at = now;
+            store.probeMillis =
+                    Math.min(REPEAT_MILLIS_MAX, Math.max(PROBE_MILLIS_MIN, 2 * store.probeMillis));
+        }
+        commands++;
+        long first = before == null ? commands : before.first;
+        sent.put(
+                operator.regionId(),
+                new Sent(operator.currentStep(), storeId, now, delay, first, commands));
     }
 
     private Sent sameCommand(Operator operator, long storeId) {

@@ -41,6 +41,10 @@ final class StaleOperatorCheck {
             operator.info("stale-reason", "the leader has changed to a voter that stays");
             return CancelReason.STALE_STATUS;
         }
+        if (current instanceof TransferLeader transfer
+                && TargetCheck.lostTargets(cluster, operator, transfer, region)) {
+            return CancelReason.STORE_UNAVAILABLE;
+        }
         if (!TargetCheck.chosenByPd(operator)) {
             // Do not cancel an admin operator because of an unreachable store: the administrator
             // may know that the store will return.

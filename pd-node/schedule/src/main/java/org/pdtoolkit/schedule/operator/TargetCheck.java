@@ -48,6 +48,16 @@ final class TargetCheck {
                 && barred(cluster, add.peer().storeId(), Role.SCATTER_TARGET);
     }
 
+    /**
+     * Returns whether no target of a transfer sends heartbeats. Waiting would keep the region from
+     * its eviction, and use up {@code leader-schedule-limit}, while a new transfer costs nothing.
+     */
+    static boolean lostTargets(
+            Cluster cluster, Operator operator, TransferLeader transfer, Region region) {
+        return (operator.steps().size() == 1 || applies(cluster, operator, region))
+                && transfer.targets().stream().allMatch(id -> cluster.assess(id).absent());
+    }
+
     private static boolean barred(Cluster cluster, long storeId, Role role) {
         Store store = cluster.stores().get(storeId);
         return store == null || StoreFilter.checkPermanent(cluster, store, role) != null;

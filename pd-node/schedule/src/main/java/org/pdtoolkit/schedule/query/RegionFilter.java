@@ -36,7 +36,9 @@ public record RegionFilter(
                     "undersized-region");
 
     public static final List<String> CHECKS =
-            Stream.concat(LISTED_CHECKS.stream(), StateChecks.NAMES.stream()).toList();
+            Stream.of(LISTED_CHECKS, StateChecks.NAMES, List.of(PlacementCheck.NAME))
+                    .flatMap(List::stream)
+                    .toList();
 
     public static RegionFilter ofChecks(Set<String> checks) {
         return new RegionFilter(

@@ -72,12 +72,16 @@ public final class RegionQuery {
                         cluster.settings().strings(Setting.LOCATION_LABELS),
                         reportsAreDue);
         RegionStateCounts survey = RegionStateCounts.of(cluster);
+        Predicate<Region> misplaced =
+                filter.checks().contains(PlacementCheck.NAME)
+                        ? new PlacementCheck(cluster)
+                        : region -> false;
         Predicate<Region> fails =
                 filter.checks().stream()
                         .map(Condition::of)
                         .flatMap(Optional::stream)
                         .map(survey::matcher)
-                        .reduce(states::fails, Predicate::or);
+                        .reduce(misplaced.or(states::fails), Predicate::or);
         return new RegionQuery(
                 cluster.regions().snapshot(),
                 region -> filter.accepts(region) && fails.test(region));

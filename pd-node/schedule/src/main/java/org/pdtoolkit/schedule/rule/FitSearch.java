@@ -158,6 +158,21 @@ final class FitSearch {
         return steps;
     }
 
+    /** Restricts the search to a matching, whose unused peers only fill the remaining gaps. */
+    FitSearch within(LayoutJudge.Verdict verdict) {
+        for (int rule = 0; rule < rules.size(); rule++) {
+            List<Peer> served = verdict.served().get(rule);
+            boolean gaps = served.size() < rules.get(rule).count();
+            for (int i = 0; i < stores.length; i++) {
+                Peer peer = peers.get(i);
+                if (!served.contains(peer) && !(gaps && verdict.unused().contains(peer))) {
+                    allowed[rule] &= ~(1L << i);
+                }
+            }
+        }
+        return this;
+    }
+
     RegionFit best() {
         free = (1L << stores.length) - 1;
         assign(0);

@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.rule;
 
+import java.util.Arrays;
 import java.util.List;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -65,26 +66,30 @@ public final class Isolation {
         return score;
     }
 
-    /**
-     * Returns whether {@code store} shares a location with one of {@code others} at {@code level}.
-     * Unlike the isolation score, which treats a missing label as a match, this requires all labels
-     * down to that level to be exactly equal.
-     *
-     * @param level one of the location labels; any other value selects the first label
-     */
-    public static boolean shared(
-            Store store, List<Store> others, List<String> locationLabels, String level) {
-        int last = Math.max(0, locationLabels.indexOf(level));
+    /** Returns whether the rule's isolation level forbids {@code store} beside {@code others}. */
+    public static boolean shared(Rule rule, Store store, List<Store> others) {
+        if (!rule.isolates()) {
+            return false;
+        }
+        List<String> location = location(rule, store);
         for (Store other : others) {
-            boolean same = true;
-            for (int i = 0; i <= last && same; i++) {
-                String label = locationLabels.get(i);
-                same = store.info().label(label).equals(other.info().label(label));
-            }
-            if (same) {
+            if (location.equals(location(rule, other))) {
                 return true;
             }
         }
         return false;
+    }
+
+    /**
+     * Returns the store's location labels down to the rule's isolation level, or the first if that
+     * is none of them. Unlike in the isolation score, a missing label matches only a missing one.
+     */
+    static List<String> location(Rule rule, Store store) {
+        List<String> labels = rule.locationLabels();
+        String[] values = new String[Math.max(0, labels.indexOf(rule.isolationLevel())) + 1];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = store.info().label(labels.get(i));
+        }
+        return Arrays.asList(values);
     }
 }

@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.rule;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongToIntFunction;
 import org.pdtoolkit.schedule.region.Peer;
@@ -8,7 +9,9 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreTable;
 
 /**
- * The assignment of a region's peers to its placement rules.
+ * The assignment of a region's peers to its placement rules. It is as good as the one that {@link
+ * LayoutJudge} finds, and PD's choice wherever that is. A rule that lacks peers also gets those
+ * that break its isolation level.
  *
  * @param rules one entry per rule, in rule order; empty if no rule applies to the region
  * @param orphans the peers that no rule needs, healthy ones first, then by id
@@ -32,8 +35,40 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
             int witnesses,
             List<Store> stores) {
 
+        /** Returns whether the counts and roles are right, whatever the isolation level. */
         public boolean satisfied() {
             return peers.size() == rule.count() && otherRole.isEmpty();
+        }
+
+        /** Returns the stores without those that the isolation level forbids beside an earlier. */
+        public List<Store> isolated() {
+            if (!rule.isolates()) {
+                return stores;
+            }
+            List<Store> apart = new ArrayList<>(stores.size());
+            for (Store store : stores) {
+                if (!Isolation.shared(rule, store, apart)) {
+                    apart.add(store);
+                }
+            }
+            return apart;
+        }
+
+        /** Counts the peers that are missing, have a wrong role or break the isolation level. */
+        public int defects() {
+            return rule.count() - isolated().size() + otherRole.size();
+        }
+
+        /** Returns whether the rule allows a store in place of one of its own. */
+        private boolean takes(Store store, long instead) {
+            return rule.allows(store)
+                    && !(rule.isolates()
+                            && Isolation.shared(
+                                    rule,
+                                    store,
+                                    stores.stream()
+                                            .filter(other -> other.id() != instead)
+                                            .toList()));
         }
 
         public boolean hasPeerOn(long storeId) {
@@ -53,20 +88,57 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
 
     /** Returns the best fit when witnesses are disabled. */
     public static RegionFit of(StoreTable stores, List<Rule> rules, Region region) {
-        return new FitSearch(stores, rules, region, null).best();
+        return withWitnesses(stores, rules, region, null);
     }
 
     /**
      * Returns the best fit when witnesses are enabled.
      *
-     * @param witnesses returns the number of witnesses on a store
+     * @param witnesses returns the number of witnesses on a store; null if they are disabled
      */
     public static RegionFit withWitnesses(
             StoreTable stores, List<Rule> rules, Region region, LongToIntFunction witnesses) {
-        return new FitSearch(stores, rules, region, witnesses).best();
+        RegionFit fit = new FitSearch(stores, rules, region, witnesses).best();
+        // A single rule has no choice unless there are orphans.
+        if (fit.defects() == 0 || (rules.size() < 2 && fit.orphans.isEmpty())) {
+            return fit;
+        }
+        LayoutJudge judge = LayoutJudge.of(stores, rules);
+        LayoutJudge.Verdict best = judge.judge(region);
+        return fit.violations(judge, region, best.violations()).worseThan(best.violations())
+                ? new FitSearch(stores, rules, region, witnesses).within(best).best()
+                : fit;
     }
 
-    /** Returns whether every rule is satisfied and there are no orphan peers. */
+    /** Rates this matching. A leader that is an orphan does not count, because it will move. */
+    private Violations violations(LayoutJudge judge, Region region, Violations best) {
+        int[] missing = new int[2];
+        int roles = 0;
+        for (RuleFit fit : rules) {
+            boolean learners = fit.rule.role() == Rule.Role.LEARNER;
+            missing[learners ? 1 : 0] += fit.rule.count() - fit.isolated().size();
+            roles += (int) fit.otherRole.stream().filter(p -> p.isLearner() != learners).count();
+        }
+        RuleFit led = region.hasLeader() ? on(region.leaderStoreId()) : null;
+        int leader = led == null ? 0 : judge.leaderViolations(led.rule);
+        return new Violations(missing[0], missing[1], 0, roles, leader, best.extra());
+    }
+
+    /** Returns the sum of {@link RuleFit#defects}. */
+    public int defects() {
+        int defects = 0;
+        for (RuleFit fit : rules) {
+            defects += fit.defects();
+        }
+        return defects;
+    }
+
+    /** Returns whether the layout meets its rules in every respect. */
+    public boolean valid() {
+        return satisfied() && defects() == 0;
+    }
+
+    /** Returns whether the counts and roles are right, and there are no orphan peers. */
     public boolean satisfied() {
         if (rules.isEmpty() || !orphans.isEmpty()) {
             return false;
@@ -102,9 +174,9 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
     }
 
     /**
-     * Returns whether store {@code to} can replace the region's peer on {@code fromStore} without
-     * reducing isolation. The peer either moves to {@code to}, or swaps roles with the peer that is
-     * already there.
+     * Returns whether store {@code to} can replace the region's peer on {@code fromStore} within
+     * the rules and without reducing isolation. The peer either moves to {@code to}, or swaps roles
+     * with the peer that is already there.
      */
     public boolean canReplace(long fromStore, Store to) {
         RuleFit source = on(fromStore);
@@ -115,12 +187,47 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
         if (target != null && (target == source || target.rule().role() == source.rule().role())) {
             return true;
         }
-        return source.rule().allows(to) && isolationWith(source, fromStore, to) >= source.isolation;
+        if (target != null
+                && source.stores.stream()
+                        .noneMatch(from -> from.id() == fromStore && target.takes(from, to.id()))) {
+            return false;
+        }
+        return source.takes(to, fromStore)
+                && keepsApart(source.stores, source.rule, fromStore, to)
+                && (target != null
+                        || rules.size() == 1
+                        || keepsApart(neighbours(source), source.rule, fromStore, to));
     }
 
-    private static double isolationWith(RuleFit fit, long without, Store instead) {
-        List<Store> stores =
-                fit.stores().stream().map(s -> s.id() == without ? instead : s).toList();
-        return Isolation.among(stores, fit.rule().locationLabels());
+    private static boolean keepsApart(List<Store> stores, Rule rule, long without, Store instead) {
+        double gain = 0;
+        for (Store store : stores) {
+            if (store.id() == without) {
+                gain -= Isolation.towards(store, stores, rule.locationLabels());
+            } else {
+                gain += Isolation.between(store, instead, rule.locationLabels());
+            }
+        }
+        return gain >= 0;
+    }
+
+    /**
+     * Returns the stores that should be far from a rule's stores, including those: all voters, or
+     * all learners of one engine, whose rules have the same location labels. The relation is
+     * symmetric, so that a move that is better for one rule is not undone for another.
+     */
+    public List<Store> neighbours(RuleFit served) {
+        List<Store> all = new ArrayList<>();
+        for (RuleFit other : rules) {
+            if (other.rule.role().peerRole() == served.rule.role().peerRole()
+                    && other.rule.locationLabels().equals(served.rule.locationLabels())) {
+                all.addAll(other.stores);
+            }
+        }
+        all.removeIf(
+                store ->
+                        served.stores.stream()
+                                .noneMatch(own -> own.info().tiflash() == store.info().tiflash()));
+        return all;
     }
 }

@@ -207,6 +207,19 @@ public record Rule(
         return store != null && LabelConstraint.allMatch(store.info(), constraints);
     }
 
+    /** Returns whether the rule forbids two of its peers in one location. */
+    public boolean isolates() {
+        return !locationLabels.isEmpty() && !isolationLevel.isEmpty();
+    }
+
+    /** Returns those of a region's rules whose stores may hold its leader. */
+    public static List<Rule> leading(List<Rule> rules) {
+        boolean pinned = rules.stream().anyMatch(rule -> rule.role == Role.LEADER);
+        return rules.stream()
+                .filter(rule -> rule.role == (pinned ? Role.LEADER : Role.VOTER))
+                .toList();
+    }
+
     /** Returns the key that uniquely identifies the rule. */
     public Key key() {
         return new Key(groupId, id);

@@ -207,7 +207,7 @@ final class BalanceHotRegion implements Scheduler {
                         // Peers move one after the other anyway, which needs fewer copies.
                         (id, dimension) -> kind.leaders() && history.isSteady(kind, id, dimension),
                         config.count(HotSetting.MAX_PEER_NUMBER));
-        return HotStores.of(question, loads, changes, new HotReceivers(cluster, kind, loads));
+        return HotStores.of(cluster, question, loads, changes);
     }
 
     /** A follower's writes do not depend on where the leader is, so they need no cooldown. */

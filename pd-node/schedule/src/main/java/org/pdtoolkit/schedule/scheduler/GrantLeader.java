@@ -19,7 +19,7 @@ import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
-/** Forces leaders onto the configured stores, overriding rules and label properties. */
+/** Forces leaders onto the configured stores, overriding label properties. */
 final class GrantLeader implements Scheduler {
     private final Cluster cluster;
     private final OperatorController operators;
@@ -83,7 +83,13 @@ final class GrantLeader implements Scheduler {
         try {
             found.add(
                     OperatorFactory.forceLeader(
-                                    cluster, region, name(), storeId, OperatorKind.LEADER)
+                                    cluster,
+                                    region,
+                                    name(),
+                                    storeId,
+                                    List.of(),
+                                    OperatorKind.LEADER)
+                            .withinRules()
                             .priority(Priority.HIGH));
         } catch (OperatorRefused e) {
             skips.target(region.id(), storeId, Reason.CREATE_OPERATOR_FAILED);

@@ -172,7 +172,7 @@ final class HotSearch {
         }
         double ratio = ratio(store, HotSetting.DST_TOLERANCE_RATIO);
         boolean cool =
-                below(store.most(), store.average(), ratio)
+                below(store.most(), store.targetAverage(), ratio)
                         && history.always(
                                 kind, store.id(), true, (own, mean) -> below(own, mean, ratio));
         skips.hotStore(kind, store.id(), false, cool);
@@ -292,6 +292,7 @@ final class HotSearch {
             try {
                 operators.add(
                         operator(regions.get(i), from, to)
+                                .withinRules()
                                 .priority(Priority.HIGH)
                                 .info("dimension", rank.improvedDimensions(move.verdict().rank())));
             } catch (OperatorRefused e) {

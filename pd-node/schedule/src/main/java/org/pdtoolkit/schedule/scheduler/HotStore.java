@@ -16,8 +16,9 @@ import org.pdtoolkit.schedule.store.Store;
  * @param steady tests whether to rely on {@code current} being the mean of a steady load
  * @param hotPeers the current number of hot peers
  * @param pendingPeers the net number of hot peers moving in or out
- * @param average the average load of the stores of the same engine that share the load
- * @param deviation the standard deviation of those loads, relative to the average
+ * @param average the average load of the coolest {@link HotPools pool} of its hot peers
+ * @param targetAverage the average load of the hottest pool whose peers it can take
+ * @param deviation the standard deviation in its hot peers' pools, relative to the average
  */
 record HotStore(
         Store store,
@@ -30,6 +31,7 @@ record HotStore(
         double pendingPeers,
         HotCandidates candidates,
         Loads average,
+        Loads targetAverage,
         Loads deviation) {
 
     /** A hot peer with its loads, cached to avoid recomputing them. */

@@ -9,10 +9,10 @@ import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
 import org.pdtoolkit.schedule.operator.Operator;
-import org.pdtoolkit.schedule.operator.OperatorBuilder;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.operator.OperatorFactory;
 import org.pdtoolkit.schedule.operator.OperatorKind;
@@ -29,7 +29,7 @@ import org.pdtoolkit.schedule.store.Store;
  *
  * <p>Leaders go to the stores with the fewest leaders. An operator may list several followers as
  * acceptable targets. A follower is listed only if the balance-leader scheduler would not move the
- * leader away from it again.
+ * leader away from it again, and the placement rules like no other available voter better.
  */
 final class LeaderEviction {
     private final Cluster cluster;
@@ -128,7 +128,7 @@ final class LeaderEviction {
         private Reason findTargets(Region region) {
             targets = new ArrayList<>();
             for (Peer peer : region.peers()) {
-                if (peer.id() == region.leader().id() || peer.isLearner() || peer.witness()) {
+                if (peer.id() == region.leader().id() || !peer.canLead()) {
                     continue;
                 }
                 Reason reason = rejectReason(region, peer);
@@ -138,6 +138,10 @@ final class LeaderEviction {
                     skips.target(region.id(), peer.storeId(), reason);
                 }
             }
+            List<Long> best =
+                    Replicas.judge(cluster, region)
+                            .bestLeaders(region.peers(), targets.stream().map(Store::id).toList());
+            targets.removeIf(store -> !best.contains(store.id()));
             targets.sort(Comparator.comparingDouble(balance::score));
             return targets.isEmpty() ? Reason.REGION_NO_TARGET_STORE : null;
         }
@@ -160,15 +164,10 @@ final class LeaderEviction {
                                             balance.sourceScore(store)
                                                     <= balance.targetScore(target))
                             .map(Store::id)
-                            .filter(
-                                    id ->
-                                            id == target.id()
-                                                    || OperatorBuilder.mayLead(
-                                                            cluster, region, region.peerOn(id)))
                             .toList();
             try {
                 Operator operator =
-                        OperatorFactory.transferLeader(
+                        OperatorFactory.forceLeader(
                                         cluster,
                                         region,
                                         name,

@@ -182,7 +182,7 @@ final class RangeBalancer {
                     ? mayLead(region, fit, source, target)
                     : regions.canMoveTo(region, fit, source, target, Priority.MEDIUM, skips)) {
                 try {
-                    Operator operator = createOperator(region, source, target, there);
+                    Operator operator = createOperator(region, source, target, there).withinRules();
                     moving.merge(source.id(), -1L, Long::sum);
                     moving.merge(target.id(), 1L, Long::sum);
                     return operator.info("sourceScore", text(counts.get(source.id())))
@@ -199,12 +199,14 @@ final class RangeBalancer {
 
     /**
      * Returns whether moving a peer improves the balance. The check is conservative: running
-     * operators lower the source's peer count and raise the target's.
+     * operators lower the source's peer count and raise the target's. The rules may give the two
+     * different shares.
      */
     private boolean improvesBalance(Store source, Store target) {
         long from = counts.get(source.id()) - Math.abs(moving.get(source.id())) - 1;
         long to = counts.get(target.id()) + Math.abs(moving.get(target.id())) + 1;
-        return counts.get(target.id()) < expected.get(target.id()) && from >= to;
+        return counts.get(target.id()) < expected.get(target.id())
+                && from - to >= Math.floor(expected.get(source.id()) - expected.get(target.id()));
     }
 
     private boolean mayLead(Region region, RegionFit fit, Store source, Store target) {

@@ -220,10 +220,14 @@ final class RegionBalancer {
                 } else if (!fit.canReplace(source.id(), target)) {
                     reason = Reason.STORE_NOT_MATCH_RULE;
                 }
-                if (reason == null) {
-                    return move(region, source, target, sourceScore, targetScore);
+                if (reason != null) {
+                    skips.target(region.id(), target.id(), reason);
+                    continue;
                 }
-                skips.target(region.id(), target.id(), reason);
+                Operator operator = move(region, source, target, sourceScore, targetScore);
+                if (operator != null) {
+                    return operator;
+                }
             }
             return null;
         }
@@ -235,6 +239,7 @@ final class RegionBalancer {
             try {
                 return OperatorFactory.movePeer(
                                 cluster, region, name, source.id(), wanted, OperatorKind.REGION)
+                        .withinRules()
                         .info("sourceScore", LeaderBalancer.formatScore(sourceScore))
                         .info("targetScore", LeaderBalancer.formatScore(targetScore));
             } catch (OperatorRefused e) {

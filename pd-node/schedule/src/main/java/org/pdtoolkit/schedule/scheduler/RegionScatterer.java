@@ -22,6 +22,7 @@ import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.LayoutJudge;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.scheduler.ScatterListener.ScatterOutcome;
 import org.pdtoolkit.schedule.store.Priority;
@@ -189,7 +190,11 @@ public final class RegionScatterer {
         private final Region region;
         private final ScatterGroup counts;
         private final boolean onlyIfEvener;
-        private final RegionFit fit;
+
+        /** The region with the peers that have been moved so far, and its fit. */
+        private Region planned;
+
+        private RegionFit fit;
         private final Map<Long, Peer> peers = new TreeMap<>(Long::compareUnsigned);
         private final Set<Long> closed = new HashSet<>();
         private final List<Long> mayLead = new ArrayList<>();
@@ -199,7 +204,6 @@ public final class RegionScatterer {
             this.region = region;
             this.counts = counts;
             this.onlyIfEvener = onlyIfEvener;
-            fit = Replicas.fit(cluster, region);
         }
 
         void choose() {
@@ -216,6 +220,7 @@ public final class RegionScatterer {
 
         private void choose(boolean leaderStays) {
             long led = region.leader().storeId();
+            plan(region);
             if (leaderStays) {
                 peers.put(led, region.leader());
                 closed.add(led);
@@ -227,10 +232,12 @@ public final class RegionScatterer {
                 }
                 long place =
                         peers.containsKey(peer.storeId()) ? peer.storeId() : place(peer, store);
-                if (!store.info().tiflash() && ruleAllowsLeader(peer)) {
+                if (!store.info().tiflash() && peer.canLead()) {
                     mayLead.add(place);
                 }
             }
+            LayoutJudge judge = Replicas.judge(cluster, region);
+            mayLead.retainAll(judge.bestLeaders(planned.peers(), mayLead));
             leader = leaderStays ? led : chooseLeader();
         }
 
@@ -239,12 +246,17 @@ public final class RegionScatterer {
                     && StoreFilter.check(cluster, store, Role.LEADER_SOURCE, Priority.LOW) == null;
         }
 
-        private boolean ruleAllowsLeader(Peer peer) {
-            RegionFit.RuleFit rule = fit.on(peer.storeId());
-            return !peer.isLearner()
-                    && !peer.witness()
-                    && rule != null
-                    && rule.rule().role().mayLead();
+        private void plan(Region layout) {
+            planned = layout;
+            fit = Replicas.fit(cluster, layout);
+        }
+
+        private void planMove(Peer peer, long store) {
+            Peer moved = new Peer(peer.id(), store, peer.role(), peer.witness());
+            List<Peer> all = new ArrayList<>(planned.peers());
+            all.set(all.indexOf(peer), moved);
+            Peer leads = planned.leader().id() == peer.id() ? moved : planned.leader();
+            plan(planned.toBuilder().peers(all).leader(leads).build());
         }
 
         /**
@@ -258,6 +270,9 @@ public final class RegionScatterer {
                 Peer there = region.peerOn(store);
                 peers.put(store, there == null ? new Peer(0, store, peer.role(), false) : there);
                 closed.add(store);
+                if (there == null) {
+                    planMove(peer, store);
+                }
                 if (store == from.id() || there == null) {
                     closed.add(from.id());
                     return store;
@@ -330,7 +345,14 @@ public final class RegionScatterer {
             try {
                 made =
                         OperatorFactory.scatter(
-                                cluster, region, description, peers, leader, freeRemovals, kind);
+                                        cluster,
+                                        region,
+                                        description,
+                                        peers,
+                                        leader,
+                                        freeRemovals,
+                                        kind)
+                                .withinRules();
                 return made;
             } finally {
                 listener.ended(made == null ? ScatterOutcome.FAILS : ScatterOutcome.MOVES);

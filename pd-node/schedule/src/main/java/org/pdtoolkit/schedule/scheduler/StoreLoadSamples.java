@@ -38,9 +38,17 @@ final class StoreLoadSamples {
     private static final int STEADY_SAMPLES_MIN = 6;
 
     private static final Loads NO_MEAN = Loads.NONE.each(none -> Double.NaN);
-    private static final Sample UNSTEADY = new Sample(NO_MEAN, NO_MEAN);
+    private static final Sample UNSTEADY = new Sample(NO_MEAN, NO_MEAN, NO_MEAN);
 
-    private record Sample(Loads own, Loads average) {}
+    private record Sample(Loads own, Loads average, Loads targetAverage) {
+        Sample plus(Loads load) {
+            return new Sample(own.plus(load), average, targetAverage);
+        }
+
+        Loads level(boolean target) {
+            return target ? targetAverage : average;
+        }
+    }
 
     private final long durationMillis;
     private final long intervalMillis;
@@ -90,7 +98,11 @@ final class StoreLoadSamples {
                 Sample last = all.isEmpty() ? null : all.getLast().get(store.id());
                 boolean repeat = last != null && !store.future().equals(store.current());
                 sample.put(
-                        store.id(), repeat ? last : new Sample(store.current(), store.average()));
+                        store.id(),
+                        repeat
+                                ? last
+                                : new Sample(
+                                        store.current(), store.average(), store.targetAverage()));
             }
             all.add(sample);
             if (all.size() > size) {
@@ -106,9 +118,8 @@ final class StoreLoadSamples {
     /** Changes all samples as if the load had always been on the target store. */
     void move(HotKind kind, long from, long to, Loads load) {
         for (Map<Long, Sample> sample : samples(kind)) {
-            sample.computeIfPresent(
-                    from, (id, old) -> new Sample(old.own.minus(load), old.average));
-            sample.computeIfPresent(to, (id, old) -> new Sample(old.own.plus(load), old.average));
+            sample.computeIfPresent(from, (id, old) -> old.plus(load.times(-1)));
+            sample.computeIfPresent(to, (id, old) -> old.plus(load));
         }
         if (!load.equals(Loads.NONE)) {
             samplesBeforeMove.put(kind, size);
@@ -150,7 +161,8 @@ final class StoreLoadSamples {
         }
         return new Sample(
                 steadyMean(all.stream().map(Sample::own).toList()),
-                steadyMean(all.stream().map(Sample::average).toList()));
+                steadyMean(all.stream().map(Sample::average).toList()),
+                steadyMean(all.stream().map(Sample::targetAverage).toList()));
     }
 
     private static Loads steadyMean(List<Loads> loads) {
@@ -183,10 +195,10 @@ final class StoreLoadSamples {
      * every sample.
      *
      * @param condition a test of the store's load against the average load
-     * @param unknown the result for a sample that does not include the store
+     * @param target whether the store is to take load. It then passes samples that lack it
      */
     boolean always(
-            HotKind kind, long storeId, boolean unknown, BiPredicate<Loads, Loads> condition) {
+            HotKind kind, long storeId, boolean target, BiPredicate<Loads, Loads> condition) {
         if (size == 0) {
             return true;
         }
@@ -199,10 +211,10 @@ final class StoreLoadSamples {
             Sample store = sample.get(storeId);
             boolean holds =
                     store == null
-                            ? unknown
+                            ? target
                             : condition.test(
                                     meanOr(mean.own, store.own),
-                                    meanOr(mean.average, store.average));
+                                    meanOr(mean.level(target), store.level(target)));
             if (!holds) {
                 return false;
             }

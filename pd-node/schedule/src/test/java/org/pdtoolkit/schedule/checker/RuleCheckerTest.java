@@ -82,15 +82,14 @@ class RuleCheckerTest {
 
     /**
      * The voter rule and the learner rule both match the three stores of type t1, but the learner
-     * rule matches no other store. A voter must therefore move away to make room for a learner
+     * rule matches no other store. A voter must therefore be added elsewhere, and another demoted
      * (cases U23 and U24).
      */
     @Test
     void aPeerMakesRoomWhereOnlyOtherRulesCanBeServed() {
         Scenario scenario = scenario("1t1 2t1 3t1 4", "3; 3 learner [t1]");
-        assertEquals(
-                "replace-rule-swap-fit-peer HIGH AL4 PL4 TL1>2 RP1",
-                scenario.nextOperator("1*,2,3"));
+        assertEquals("add-rule-peer HIGH AL4 PL4", scenario.nextOperator("1*,2,3"));
+        assertEquals("fix-demote-voter RP2 AL2", scenario.nextOperator("1*,2,3,4"));
         assertEquals("add-rule-peer HIGH AL1", scenario.nextOperator("2,3*,4"));
     }
 
@@ -203,5 +202,39 @@ class RuleCheckerTest {
         // The six leaders spread evenly: two move to store 2, two move to store 3, and two stay on
         // store 1 until their peer is replaced.
         assertEquals(Map.of("TL1>2", 2, "TL1>3", 2, "replace-rule-offline-peer", 2), moves);
+    }
+
+    @Test
+    void aDrainTriesEveryMatching() {
+        Scenario scenario = scenario("1z1 2z1 4z2/removing 5z2", "1 [z2]; 2");
+        assertEquals(
+                "replace-rule-misplaced-peer HIGH AL2 PL2 RP4", scenario.nextOperator("1*,4,5"));
+        assertEquals(
+                2,
+                MissingPeer.of(scenario.cluster, Fixture.region(1, "1*,4,5")).get(0).target().id());
+    }
+
+    @Test
+    void aBrokenIsolationLevelIsMendedEvenAtALowerScore() {
+        Scenario scenario = scenario("1z1h1 2z1h2 3z2h3 4z2h3 5z1h4 6z1h5", "5 /zone,host !host");
+        assertEquals(
+                "replace-rule-misplaced-peer AL6 PL6 RP4", scenario.nextOperator("1*,2,3,4,5"));
+    }
+
+    @Test
+    void aLeaderReturnsToAnyVoterThatTheRulesAllow() {
+        Scenario scenario = scenario("1z1 2z1 3z2", "1 leader [z1]; 1 [z1]; 1 [z2]");
+        scenario.cluster.stores().get(1).pauseLeaderIn();
+        assertEquals("fix-leader-role TL3>2", scenario.nextOperator("1,2,3*"));
+        scenario.cluster.stores().get(2).pauseLeaderIn();
+        assertEquals("none", scenario.nextOperator("1,2,3*"));
+    }
+
+    @Test
+    void theOnlyReplicaIsDrainedPastAnEvictedStore() {
+        Scenario scenario = scenario("1/removing 2 3:5", "1");
+        scenario.cluster.stores().get(2).pauseLeaderIn();
+        assertEquals(
+                "replace-rule-offline-peer HIGH AL3 PL3 TL1>3 RP1", scenario.nextOperator("1*"));
     }
 }

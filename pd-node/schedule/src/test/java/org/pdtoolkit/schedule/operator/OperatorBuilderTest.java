@@ -1,7 +1,6 @@
 package org.pdtoolkit.schedule.operator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -169,9 +168,13 @@ class OperatorBuilderTest {
                 "TL1>8", StepNotation.of(OperatorFactory.transferLeader(cluster, region, "x", 8)));
         refused("", "not allowed", () -> OperatorFactory.transferLeader(cluster, region, "x", 2));
         assertEquals(
-                "TL1>2", StepNotation.of(OperatorFactory.forceLeader(cluster, region, "x", 2)));
-        assertTrue(OperatorBuilder.mayLead(cluster, region, region.peerOn(8)));
-        assertFalse(OperatorBuilder.mayLead(cluster, region, region.peerOn(2)));
+                "TL1>2",
+                StepNotation.of(OperatorFactory.forceLeader(cluster, region, "x", 2, List.of())));
+        assertEquals(
+                "TL1>8", StepNotation.of(OperatorFactory.transferLeader(cluster, region, "x", 8)));
+        assertThrows(
+                OperatorRefused.class,
+                () -> OperatorFactory.transferLeader(cluster, region, "x", 2));
         KeySpan end = new KeySpan(Bytes.utf8("m"), Bytes.EMPTY);
         Rule half = Rule.of("pd", "half", Rule.Role.LEARNER, 1).withSpan(end);
         cluster.rules(cluster.rules().change().set(half).build(0));

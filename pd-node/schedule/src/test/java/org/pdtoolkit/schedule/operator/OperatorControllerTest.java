@@ -581,4 +581,64 @@ class OperatorControllerTest {
         assertEquals(List.of(), operators.takeCommands());
         assertEquals("the region would lose its quorum", operator.info().get("hazard"));
     }
+
+    @Test
+    void onlyAnAdministratorMayBreakTheRules() {
+        Region region = region(1, "{1*,2,3}");
+        Operator own = OperatorFactory.removePeer(cluster, region, "x", 3);
+        assertFalse(operators.add(own));
+        assertEquals(CancelReason.BREAKS_RULES.text(), reason(own));
+        assertEquals(
+                0,
+                operators.offer(
+                        OperatorFactory.removePeer(
+                                cluster, region, "shuffle", 3, OperatorKind.ADMIN)));
+
+        Operator requested =
+                OperatorFactory.removePeer(cluster, region, "x", 3, OperatorKind.ADMIN);
+        assertTrue(operators.add(requested));
+        assertEquals(
+                "the operator breaks the placement rules: it leaves 1 voter missing in an"
+                        + " allowed location",
+                requested.info().get(Operator.WARNING));
+    }
+
+    @Test
+    void aTransferEndsWhenItsLastTargetFallsSilent() {
+        Operator one = operator(region(1, "{1*,2,3}"), "x", lead(1, 2));
+        Operator any =
+                operator(region(2, "{1*,2,3}"), "x", new TransferLeader(1, 2, List.of(2L, 3L)));
+        operators.add(one, any);
+        long last = cluster.now();
+        pass(21_000);
+        Store silent = cluster.stores().get(2);
+        silent.heartbeat(silent.stats(), last);
+        operators.tick();
+        assertEquals(CancelReason.STORE_UNAVAILABLE.text(), reason(one));
+        assertEquals(Status.STARTED, any.status());
+    }
+
+    @Test
+    void aStoreThatExecutesNothingGetsFewRepeats() {
+        for (long id = 1; id <= 50; id++) {
+            operators.add(operator(region(id, "{1*,2,3}"), "x", lead(1, 2)));
+        }
+        operators.takeCommands();
+        int repeats = 0;
+        for (int second = 0; second < 50; second++) {
+            pass(1_000);
+            operators.tick();
+            repeats += operators.takeCommands().size();
+        }
+        assertTrue(repeats < 10, repeats + " repeats");
+
+        // A later command has taken effect, so the store has dropped the earlier ones.
+        Region later = region(51, "{1*,2,3}");
+        operators.add(operator(later, "x", lead(1, 2)));
+        report(later, "{1,2*,3}", 1);
+        operators.takeCommands();
+        pass(2_000);
+        operators.tick();
+        assertTrue(operators.takeCommands().size() > 40);
+    }
 }

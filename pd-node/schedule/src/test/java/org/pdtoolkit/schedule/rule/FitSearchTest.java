@@ -54,7 +54,7 @@ class FitSearchTest {
                             .mapToObj(i -> RULES[random.nextInt(RULES.length)])
                             .collect(Collectors.joining("; "));
             List<Rule> rules = RuleNotation.of(texts);
-            RegionFit fit = RegionFit.of(cluster.stores(), rules, region);
+            RegionFit fit = new FitSearch(cluster.stores(), rules, region, null).best();
             assertEquals(
                     new EverySubset(region, rules).best(),
                     fit.rules().stream().map(RegionFit.RuleFit::peers).toList(),
@@ -69,7 +69,7 @@ class FitSearchTest {
 
         for (int round = 0; round < 200; round++) {
             Region region = anyRegion(random, 10 + random.nextInt(60));
-            RegionFit fit = RegionFit.of(cluster.stores(), rules, region);
+            RegionFit fit = new FitSearch(cluster.stores(), rules, region, null).best();
             int zones =
                     (int)
                             fit.rules().get(0).stores().stream()

@@ -33,7 +33,8 @@ class IsolationTest {
     void aLocationIsSharedIfAllLabelsDownToTheLevelMatch(
             String id, String candidate, String others, String level, boolean shared) {
         Store store = stores(candidate).get(0);
-        assertEquals(shared, Isolation.shared(store, stores(others), LABELS, level));
+        Rule rule = Rule.of("pd", "r", Rule.Role.VOTER, 3).withReplicas(3, LABELS, level);
+        assertEquals(shared, Isolation.shared(rule, store, stores(others)));
     }
 
     /** Moving to another host in the same rack does not improve isolation (scheduling rule L8). */

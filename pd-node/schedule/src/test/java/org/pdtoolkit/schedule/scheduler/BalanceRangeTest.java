@@ -15,11 +15,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
+import org.pdtoolkit.schedule.RuleNotation;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
+import org.pdtoolkit.schedule.rule.RuleChange;
 
 class BalanceRangeTest {
     private static final long CREATED = 1_700_000_000_000L;
@@ -184,5 +186,23 @@ class BalanceRangeTest {
         int left = crowd.cluster.regions().onStore(1).count(Part.LEADER, partitions);
         assertTrue(left < 1_200 - 20, "store 1 still leads " + left);
         assertEquals(1_201, crowd.cluster.unreserved(List.of(KeySpan.ALL)).size());
+    }
+
+    @Test
+    void leadersAreSpreadOverTheStoresThatTheRulesAllow() {
+        for (long id = 1; id <= 5; id++) {
+            Fixture.store(crowd.cluster, id, Map.of("zone", id <= 2 ? "z1" : "z2"));
+        }
+        RuleChange change = crowd.cluster.rules().change().deleteBundles(group -> true);
+        RuleNotation.of("1 leader [z1]; 1 [z1]; 1 [z2]").forEach(change::set);
+        crowd.cluster.rules(change.build(0));
+        start("leader-scatter", "30m");
+        FakeStores stores = new FakeStores(crowd.cluster, crowd.operators);
+        for (int i = 0; i < 200; i++) {
+            crowd.operators.offer(scheduler.schedule(DiagnosisListener.SILENT));
+            stores.executeCommands();
+        }
+        assertEquals(List.of(25, 25), List.of(count(1, Part.LEADER), count(2, Part.LEADER)));
+        assertEquals("finished", job(0).get("status"));
     }
 }

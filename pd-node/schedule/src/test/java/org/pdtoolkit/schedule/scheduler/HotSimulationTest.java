@@ -15,12 +15,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.hot.Loads;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleSet;
@@ -186,6 +188,33 @@ class HotSimulationTest {
                 case "offline" -> store.info(store.info().withState(NodeState.REMOVING));
                 default -> {}
             }
+        }
+        for (long id = 1; id <= 18 * STORES; id++) {
+            if (id <= 6 * STORES || id % STORES == 1) {
+                load.reads.put(id, loads(4));
+            }
+        }
+        run(HOUR / 3);
+        assertTrue(readExcess() < 0.3, "excess " + readExcess());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCoolPoolDoesNotStopBalancing(boolean overlapping) {
+        KeySpan cool = new KeySpan(Bytes.utf8("00399"), Bytes.EMPTY);
+        Rule any = RuleSet.defaultRule(cluster.settings());
+        Rule east =
+                any.withSpan(new KeySpan(Bytes.EMPTY, cool.start()))
+                        .withConstraints(LabelConstraint.in("zone", "east"));
+        Rule other = Rule.of("pd", "other", Rule.Role.VOTER, 3).withSpan(cool);
+        other = overlapping ? other : other.withConstraints(LabelConstraint.in("zone", "west"));
+        cluster.rules(cluster.rules().with(Map.of(east.key(), east, other.key(), other), Map.of()));
+        for (long id = 1; id <= STORES; id++) {
+            Fixture.store(cluster, id, Map.of("zone", "east"));
+            Fixture.store(cluster, STORES + id, Map.of("zone", "west"));
+            String peers = "{%d*,%d,%d}".formatted(9 + id % 8, 9 + (id + 1) % 8, 9 + (id + 2) % 8);
+            cluster.regions().put(Fixture.region(REGIONS + id, "a" + id, "a" + (id + 1), peers));
+            load.reads.put(REGIONS + id, loads(0.5));
         }
         for (long id = 1; id <= 18 * STORES; id++) {
             if (id <= 6 * STORES || id % STORES == 1) {

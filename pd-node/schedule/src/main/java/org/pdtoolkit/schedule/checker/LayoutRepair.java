@@ -1,0 +1,199 @@
+package org.pdtoolkit.schedule.checker;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.cluster.Replicas;
+import org.pdtoolkit.schedule.operator.Hazards;
+import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.OperatorBuilder;
+import org.pdtoolkit.schedule.operator.OperatorKind;
+import org.pdtoolkit.schedule.operator.OperatorRefused;
+import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.LayoutJudge;
+import org.pdtoolkit.schedule.rule.LayoutJudge.Standing;
+import org.pdtoolkit.schedule.rule.LayoutJudge.Verdict;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.store.Priority;
+import org.pdtoolkit.schedule.store.Store;
+
+/**
+ * Repairs what {@link RuleRepair} cannot, because that keeps to one matching of peers to rules.
+ *
+ * <p>The sets of stores that a matching can use form a matroid. So if a valid layout exists, one
+ * more store always brings the region closer to it, and no peer is moved only to make room.
+ */
+final class LayoutRepair {
+    /**
+     * A place for one more peer.
+     *
+     * @param others the stores of the rule's peers that stay
+     */
+    record Vacancy(Rule rule, List<Store> others) {}
+
+    private final Cluster cluster;
+    private final Region region;
+    private final List<Rule> rules;
+    private final LayoutJudge judge;
+
+    LayoutRepair(Cluster cluster, Region region) {
+        this.cluster = cluster;
+        this.region = region;
+        rules = Replicas.rules(cluster, region);
+        judge = new LayoutJudge(cluster.stores(), rules, this::standing);
+    }
+
+    private Standing standing(Peer peer) {
+        if (region.peerOn(peer.storeId()) == null) {
+            return Standing.POSSIBLE;
+        }
+        return MissingPeer.isDue(cluster, region, peer) ? Standing.FAILING : Standing.SOUND;
+    }
+
+    /** Returns the places that free stores fill in the best layout that the region can reach. */
+    List<Vacancy> vacancies() {
+        if (judge.judge(region).violations().wanted() == 0 || awaitsRegistration()) {
+            return List.of();
+        }
+        List<Peer> possible = new ArrayList<>(region.peers());
+        for (Store store : cluster.stores().all()) {
+            if (region.peerOn(store.id()) == null
+                    && StorePicker.stateReason(cluster, store) == null) {
+                possible.add(Peer.voter(0, store.id()));
+            }
+        }
+        Verdict best = judge.judge(possible, region.leaderStoreId());
+        List<Vacancy> vacancies = new ArrayList<>();
+        for (int i = 0; i < rules.size(); i++) {
+            List<Store> staying =
+                    best.served().get(i).stream()
+                            .filter(peer -> standing(peer) != Standing.POSSIBLE)
+                            .map(peer -> cluster.stores().get(peer.storeId()))
+                            .toList();
+            for (int n = staying.size(); n < best.served().get(i).size(); n++) {
+                vacancies.add(new Vacancy(rules.get(i), staying));
+            }
+        }
+        return vacancies;
+    }
+
+    /** The labels of an unregistered store are unknown, so its peer may serve any rule. */
+    private boolean awaitsRegistration() {
+        return region.peers().stream()
+                .anyMatch(peer -> Replicas.awaitsRegistration(cluster, region, peer));
+    }
+
+    /** Returns a safe operator that brings the region closer to its rules, or null. */
+    Operator repair(RuleChecker checker, DiagnosisListener trail) {
+        if (awaitsRegistration()) {
+            return null;
+        }
+        Runnable refused = () -> checker.onRefused(region, trail);
+        Operator operator = first(vacancies(), vacancy -> fill(vacancy, checker, trail), refused);
+        if (operator != null) {
+            return operator;
+        }
+        Verdict now = judge.judge(region);
+        for (int i = 0; operator == null && i < rules.size(); i++) {
+            boolean learners = rules.get(i).role() == Rule.Role.LEARNER;
+            operator =
+                    first(
+                            now.served().get(i),
+                            peer -> peer.isLearner() == learners ? null : changeRole(peer),
+                            refused);
+        }
+        return operator != null
+                ? operator
+                : first(now.unused(), peer -> remove(peer, now), refused);
+    }
+
+    private <T> Operator first(List<T> choices, Function<T, Operator> create, Runnable refused) {
+        for (T choice : choices) {
+            try {
+                Operator operator = create.apply(choice);
+                if (operator != null
+                        && operator.layoutChange().improves()
+                        && Hazards.ofOperator(cluster, region, operator) == null) {
+                    return operator;
+                }
+            } catch (OperatorRefused e) {
+                refused.run();
+            }
+        }
+        return null;
+    }
+
+    private Operator fill(Vacancy vacancy, RuleChecker checker, DiagnosisListener trail) {
+        StorePicker.Pick pick =
+                checker.picker(region, vacancy.rule(), false, trail).toAdd(vacancy.others());
+        if (pick.store() == null) {
+            checker.noStore(region, pick);
+            return null;
+        }
+        Peer added = new Peer(0, pick.store().id(), vacancy.rule().role().peerRole(), false);
+        Peer old = displacedBy(added);
+        if (old == null) {
+            return build(builder("add-rule-peer").add(added), Priority.HIGH);
+        }
+        if (!checker.mayRemove(region, old, trail)) {
+            return null;
+        }
+        // A working peer in a crowded location is less urgent than a missing one.
+        return build(
+                builder("replace-rule-misplaced-peer").remove(old.storeId()).add(added),
+                standing(old) == Standing.FAILING ? Priority.HIGH : Priority.MEDIUM);
+    }
+
+    /** Returns a peer in the new one's role that the region no longer needs with it, or null. */
+    private Peer displacedBy(Peer added) {
+        List<Peer> peers = new ArrayList<>(region.peers());
+        peers.add(added);
+        return judge.judge(peers, region.leaderStoreId()).unused().stream()
+                .filter(peer -> !peer.equals(added) && peer.isLearner() == added.isLearner())
+                .filter(peer -> surplus(peer) >= 0)
+                .min(Comparator.comparing(this::standing))
+                .orElse(null);
+    }
+
+    /** Returns how many more peers in this one's role the region has than its rules ask for. */
+    private long surplus(Peer like) {
+        return region.peers().stream().filter(peer -> peer.isLearner() == like.isLearner()).count()
+                - rules.stream()
+                        .filter(rule -> (rule.role() == Rule.Role.LEARNER) == like.isLearner())
+                        .mapToLong(Rule::count)
+                        .sum();
+    }
+
+    private Operator changeRole(Peer peer) {
+        if (peer.isLearner()) {
+            return builder("fix-peer-role").promote(peer.storeId()).build();
+        }
+        return surplus(peer) > 0
+                ? builder("fix-demote-voter").demote(peer.storeId()).build()
+                : null;
+    }
+
+    /** Removes a surplus peer if it is leaving, or if the region has all that it needs. */
+    private Operator remove(Peer peer, Verdict now) {
+        boolean needless =
+                now.violations().roles() == 0
+                        && Replicas.judge(cluster, region).judge(region).violations().wanted() == 0;
+        Store store = cluster.stores().get(peer.storeId());
+        boolean leaving = store != null && !store.up() && now.violations().missingVoters() == 0;
+        return surplus(peer) > 0 && (needless || leaving)
+                ? builder("remove-orphan-peer").remove(peer.storeId()).build()
+                : null;
+    }
+
+    private OperatorBuilder builder(String description) {
+        return OperatorBuilder.of(cluster, region, description);
+    }
+
+    private static Operator build(OperatorBuilder builder, Priority priority) {
+        return builder.kinds(OperatorKind.REPLICA).priority(priority).build();
+    }
+}

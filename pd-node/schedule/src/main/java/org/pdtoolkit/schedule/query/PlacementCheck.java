@@ -1,0 +1,39 @@
+package org.pdtoolkit.schedule.query;
+
+import java.util.function.Predicate;
+import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.LayoutJudge;
+import org.pdtoolkit.schedule.rule.RuleSet;
+import org.pdtoolkit.schedule.rule.Violations;
+import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreTable;
+
+/**
+ * Selects the regions that break a placement rule. A surplus peer does not count, because every
+ * move has one.
+ *
+ * <p>Create an instance on the "regions" thread. It is then thread-safe.
+ */
+public final class PlacementCheck implements Predicate<Region> {
+    public static final String NAME = "misplaced";
+
+    private final StoreTable stores = new StoreTable();
+    private final RuleSet rules;
+
+    public PlacementCheck(Cluster cluster) {
+        cluster.stores().all().forEach(store -> stores.put(new Store(store.info())));
+        rules =
+                cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
+                        ? cluster.rules()
+                        : RuleSet.defaults(cluster.settings());
+    }
+
+    @Override
+    public boolean test(Region region) {
+        LayoutJudge judge = LayoutJudge.of(stores, rules.of(region));
+        Violations found = judge.judge(region).violations();
+        return found.wanted() + found.roles() > 0 || (found.leader() > 0 && judge.placesLeader());
+    }
+}
