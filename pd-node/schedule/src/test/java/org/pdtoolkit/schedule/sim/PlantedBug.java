@@ -89,7 +89,7 @@ enum PlantedBug {
         this.patches = List.of(patches);
     }
 
-    private static Patch patch(String file, String text, String replacement) {
+    static Patch patch(String file, String text, String replacement) {
         return new Patch(Path.of("src/main/java/org/pdtoolkit/schedule", file), text, replacement);
     }
 

@@ -41,9 +41,6 @@ final class ProgressSimulation {
     /** The longest time that a {@link SimWorld} takes for one move, if no store is slow. */
     private static final long MOVE_MILLIS = 40_000;
 
-    /** A move adds a learner, promotes it, transfers the leader, and removes the old peer. */
-    private static final int MOVE_STEPS = 4;
-
     /** The longest time for which TiKV sets is_busy after a start. */
     private static final long BUSY_MILLIS = 5 * MINUTE;
 
@@ -104,13 +101,13 @@ final class ProgressSimulation {
         }
         stopFaults();
         long bound = bound();
-        for (int steps = 0; !finishesBy(calm + bound); steps++) {
-            if (steps == MOVE_STEPS) {
+        if (!finishesBy(calm + bound)) {
+            // PD has done its part for the commands that wait at a slow store. Those that it sends
+            // later do not extend the bound again, so a livelock still fails.
+            bound += world.backlogMillis();
+            if (!finishesBy(calm + bound)) {
                 return describe(oracle.unfinished(now).get(0), bound);
             }
-            // Each step of a move waits in the queue of a slow store, and a change of the epoch
-            // voids the commands behind it. The number of waits is fixed, so a livelock fails.
-            bound += world.backlogMillis();
         }
         if (sites != null && lost.isEmpty() && !returnsToSync()) {
             return "dr-auto-sync stays in state " + sites.state();
