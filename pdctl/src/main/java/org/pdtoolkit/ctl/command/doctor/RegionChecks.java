@@ -11,10 +11,16 @@ import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Metrics;
+import org.pdtoolkit.ctl.model.RegionLists;
+import org.pdtoolkit.ctl.model.RegionQueries;
 import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.schedule.query.PlacementCheck;
+import org.pdtoolkit.schedule.query.RegionFilter;
+import org.pdtoolkit.schedule.query.RegionMeasure;
+import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 
 /** Checks the regions: their quorums, their replicas, the keys that they cover and their ids. */
@@ -109,6 +115,13 @@ final class RegionChecks {
             }
         }
         if (wrong.isEmpty()) {
+            RegionSample misplaced = misplaced();
+            if (misplaced.count() > 0) {
+                wrong.add(misplaced.count() + " misplaced ('pdctl region --check misplaced')");
+                examples.addAll(misplaced.ids());
+            }
+        }
+        if (wrong.isEmpty()) {
             report.ok(REPLICAS, "no region has a missing, down or lagging peer");
         } else {
             explain("unhealthy regions: " + String.join(", ", wrong), examples, onDeadStores > 0);
@@ -117,6 +130,23 @@ final class RegionChecks {
 
     private RegionSample check(String kind) {
         return RegionSample.read(cluster.client(), "regions/check/" + kind);
+    }
+
+    /** Returns the regions that break a rule, or none if the server cannot find them. */
+    private RegionSample misplaced() {
+        return new RegionQueries(
+                        new RegionLists(cluster.client(), false),
+                        RegionFilter.ofChecks(Set.of(PlacementCheck.NAME)),
+                        false)
+                .read(KeySpan.ALL, RegionMeasure.SIZE, RegionSample.IDS_MAX)
+                .map(
+                        page ->
+                                new RegionSample(
+                                        page.matched(),
+                                        page.regions().stream()
+                                                .map(listed -> listed.region().id())
+                                                .toList()))
+                .orElse(new RegionSample(0, List.of()));
     }
 
     /** Returns the regions with pending peers, unless moves explain them or they soon catch up. */

@@ -19,7 +19,7 @@ import org.pdtoolkit.ctl.model.Fields;
  * @param ids the ids of the first regions
  */
 record RegionSample(long count, List<Long> ids) {
-    private static final int IDS_MAX = 5;
+    static final int IDS_MAX = 5;
 
     /**
      * Reads an endpoint under {@link org.pdtoolkit.ctl.client.PdClient#API}. PD writes the count

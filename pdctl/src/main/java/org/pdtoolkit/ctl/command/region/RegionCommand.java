@@ -362,7 +362,9 @@ public final class RegionCommand {
                                 + " leader's store has stopped, or the first heartbeat is overdue."
                                 + " not-reported: this PD leader has had no heartbeat."
                                 + " isolation: more voters"
-                                + " share a zone, rack or host than necessary.",
+                                + " share a zone, rack or host than necessary."
+                                + " misplaced: the region breaks a placement rule by its"
+                                + " counts, labels, roles, leader or isolation level.",
                         "hist-size and hist-keys count the regions by size and by keys.")
                 .optional("BOUND", "the histogram's bucket width, in MiB or keys", List.of())
                 .example("pdctl region check miss-peer", "pdctl region check hist-size 10");

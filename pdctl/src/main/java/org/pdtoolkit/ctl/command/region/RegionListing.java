@@ -16,13 +16,17 @@ import org.pdtoolkit.ctl.cli.ListOptions;
 import org.pdtoolkit.ctl.cli.TableOption;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionQueries;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.RegionStates;
+import org.pdtoolkit.ctl.preview.RuleCheck;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.ctl.tidb.TableRanges;
+import org.pdtoolkit.schedule.query.PlacementCheck;
 import org.pdtoolkit.schedule.query.RegionFilter;
 import org.pdtoolkit.schedule.query.RegionMeasure;
 import org.pdtoolkit.schedule.query.StateChecks;
@@ -55,6 +59,8 @@ final class RegionListing {
 
     /** Null if no filter needs the stores. */
     private StateChecks stateChecks;
+
+    private Predicate<Region> misplaced = region -> false;
 
     private boolean reportsAreDue;
     private long examined;
@@ -246,6 +252,15 @@ final class RegionListing {
     }
 
     private void select(RegionSorter sorter, long total) {
+        if (filters.checks().contains(PlacementCheck.NAME)) {
+            Object config =
+                    Json.parse(
+                            call.client()
+                                    .get("get the configuration", PdClient.API + "config")
+                                    .body());
+            misplaced =
+                    new RuleCheck(call.client(), states.stores(), config, span -> true).misplaced();
+        }
         List<String> checkPaths =
                 filters.checks().stream()
                         .filter(RegionFilter.LISTED_CHECKS::contains)
@@ -343,6 +358,7 @@ final class RegionListing {
     private boolean failsCheck(Region region) {
         return filters.checks().isEmpty()
                 || failed.contains(region.id())
+                || misplaced.test(region)
                 || (stateChecks != null && stateChecks.fails(region));
     }
 }

@@ -9,11 +9,14 @@ import java.util.TreeMap;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.WriteResults;
+import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.model.OperatorText;
 import org.pdtoolkit.ctl.render.Table;
 
@@ -175,7 +178,14 @@ public final class OperatorCommand {
     }
 
     private static void add(Invocation call, Map<String, Object> body) {
-        WriteResults.post(call, "add the operator", OPERATORS, body);
+        Request write = new Request("add the operator", "POST", OPERATORS, Json.compact(body));
+        // The response has no room for a warning, so a dry run asks for it.
+        Object report =
+                call.isDryRun()
+                        ? null
+                        : Cancellation.orElse(() -> call.client().validate(write), null);
+        WriteResults.show(call, Confirmation.send(call, write));
+        Json.list(report, "warnings").forEach(warning -> call.note("warning: " + warning));
         Object region = body.getOrDefault("region_id", body.get("source_region_id"));
         if (call.isForPeople() && region != null) {
             call.note("follow it with 'pdctl operator check " + region + "'");

@@ -118,8 +118,8 @@ public final class CheckDescriptions {
         add("regions", "Fails if a region has no quorum of live voters.");
         add(
                 "replicas",
-                "Warns of regions with a missing, down or lagging peer, or with a peer on"
-                        + " a dead store.");
+                "Warns of regions with a missing, down or lagging peer, with a peer on"
+                        + " a dead store, or that break a placement rule.");
         add("holes", "Fails if no region covers a key range.");
         add("ids", "Fails if an id that is in use is above those that PD has reserved.");
         add(
