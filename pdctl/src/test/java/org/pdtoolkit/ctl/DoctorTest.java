@@ -252,6 +252,10 @@ class DoctorTest {
             case "drain stalls" -> stores("Offline", "Up", "Up", "Up");
             case "peers missing" ->
                     responses.put("regions/check/miss-peer", "{'count':12,'regions':[{'id':5}]}");
+            case "rule broken" ->
+                    responses.put(
+                            "regions/query?limit=5&sort=size&start_key=&end_key=&check=misplaced",
+                            "{'matched':7,'unreported':0,'regions':[]}");
             case "peer being moved" -> {
                 responses.put("regions/check/pending-peer", "{'count':1}");
                 responses.put("operators", "['balance-region']");
@@ -300,6 +304,7 @@ class DoctorTest {
             store low        | space warning                   | low-space-ratio (0.8) on store 1
             drain stalls     | scale-in warning                | store cancel-delete 1
             peers missing    | replicas warning                | 12 with miss-peer
+            rule broken      | replicas warning                | 7 misplaced
             ids repeat       | ids failed                      | id 5174 is in use
             """)
     void findsTheFaultAndNothingElse(String fault, String found, String phrase) {

@@ -147,8 +147,8 @@ class DryRunTest {
                         1L);
         new RuleRequests(run, () -> 0).set(List.of(RuleJson.parseRule(rule))).join();
 
-        // The rule of group g comes first, so it takes a voter, which is demoted and replaced.
-        assertForecast("ADD_PEER [20, 30], CHANGE_ROLE [20, 30], SPLIT [20]");
+        // The rule of group g comes first, but takes no voter from the default rule.
+        assertForecast("ADD_PEER [20, 30], SPLIT [20]");
     }
 
     @Test

@@ -27,14 +27,14 @@ class PlacementBugsTest {
         String violation =
                 (String) classes.call("sim.PlacementSimulationTest", "firstViolation", seed);
         assertNotNull(violation, "the bug was not found");
-        System.out.println(violation.lines().findFirst().orElseThrow());
+
         assertTrue(violation.contains(symptom), violation);
     }
 
     @Test
     void balancingComparesOnlyIsolationScores() {
         finds(
-                1,
+                164,
                 "balance-region-scheduler",
                 unjudged("balance-region-scheduler"),
                 PlantedBug.patch("rule/RegionFit.java", "!(rule.isolates()", "!(false"));
@@ -43,7 +43,7 @@ class PlacementBugsTest {
     @Test
     void scatterChecksEachPeerAgainstTheOldLayout() {
         finds(
-                1,
+                203,
                 "scatter-region",
                 unjudged("scatter-region"),
                 PlantedBug.patch(
@@ -68,7 +68,7 @@ class PlacementBugsTest {
     @Test
     void aDrainKeepsToOneMatching() {
         finds(
-                52,
+                61,
                 "never gets a valid layout",
                 PlantedBug.patch(
                         "checker/LayoutRepair.java",

@@ -204,8 +204,7 @@ final class PlacementSimulation {
                             SchedulerType.values()[random.nextInt(SchedulerType.values().length)],
                             anyStore());
             case 8, 9 -> schedule(SchedulerType.EVICT_LEADER, anyStore());
-            case 10, 11, 12, 13 ->
-                    new ScatterRequest(cluster, pd.scatter(), List.of(region), "t", 0, true).work();
+            case 10, 11 -> new ScatterRequest(cluster, pd.scatter(), regions, "t", 0, true).work();
             case 14, 15, 16 -> {
                 if (world.regions.get(region).quorum(now)) {
                     world.leadAny(world.regions.get(region));

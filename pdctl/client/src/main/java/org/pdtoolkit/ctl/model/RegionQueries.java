@@ -12,7 +12,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.schedule.query.CountFilter;
-import org.pdtoolkit.schedule.query.PlacementCheck;
 import org.pdtoolkit.schedule.query.RegionFilter;
 import org.pdtoolkit.schedule.query.RegionMeasure;
 import org.pdtoolkit.schedule.region.KeySpan;
@@ -92,9 +91,9 @@ public final class RegionQueries {
                                         required(counts, "unreported"));
                     });
         } catch (CtlException e) {
-            // Earlier releases have the route, but name this check as invalid.
-            boolean unknownCheck = e.getMessage().contains(PlacementCheck.NAME);
-            if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE) && !unknownCheck) {
+            if (!e.is(Reason.MISSING_ROUTE)
+                    && !e.is(Reason.NOT_IN_BUNDLE)
+                    && !e.is(Reason.UNKNOWN_CHECK)) {
                 throw e;
             }
             return Optional.empty();
