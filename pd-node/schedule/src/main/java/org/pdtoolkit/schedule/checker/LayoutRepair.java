@@ -136,16 +136,27 @@ final class LayoutRepair {
         }
         Peer added = new Peer(0, pick.store().id(), vacancy.rule().role().peerRole(), false);
         Peer old = displacedBy(added);
-        if (old == null) {
-            return build(builder("add-rule-peer").add(added), Priority.HIGH);
-        }
-        if (!checker.mayRemove(region, old, trail)) {
+        if (old != null && !checker.mayRemove(region, old, trail)) {
             return null;
         }
-        // A working peer in a crowded location is less urgent than a missing one.
-        return build(
-                builder("replace-rule-misplaced-peer").remove(old.storeId()).add(added),
-                standing(old) == Standing.FAILING ? Priority.HIGH : Priority.MEDIUM);
+        Operator replacement = old == null ? null : replace(old, added);
+        return replacement != null
+                ? replacement
+                : build(builder("add-rule-peer").add(added), Priority.HIGH);
+    }
+
+    /**
+     * Returns null if the old peer must stay until roles have changed, as the only possible leader.
+     */
+    private Operator replace(Peer old, Peer added) {
+        try {
+            // A working peer in a crowded location is less urgent than a missing one.
+            return build(
+                    builder("replace-rule-misplaced-peer").remove(old.storeId()).add(added),
+                    standing(old) == Standing.FAILING ? Priority.HIGH : Priority.MEDIUM);
+        } catch (OperatorRefused e) {
+            return null;
+        }
     }
 
     /** Returns a peer in the new one's role that the region no longer needs with it, or null. */

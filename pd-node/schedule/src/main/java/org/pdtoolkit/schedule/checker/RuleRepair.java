@@ -306,8 +306,7 @@ final class RuleRepair {
                     .build();
         }
         if (leads && rule.witness()) {
-            throw new OperatorRefused(
-                    "the placement rule requires a witness, but the peer is the region's leader");
+            return transferLeader("fix-follower-role", peer);
         }
         if (!peer.witness() && asWitness(rule)) {
             boolean wait =

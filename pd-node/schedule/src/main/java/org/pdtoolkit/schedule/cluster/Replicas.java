@@ -106,31 +106,30 @@ public final class Replicas {
                 : List.of(RuleSet.defaultRule(cluster.settings()));
     }
 
-    /**
-     * Returns the judge of the region's layouts. Peers that are unhealthy or leaving are failing.
-     */
+    /** Returns the judge of the region's layouts. It knows the health of the peers. */
     public static LayoutJudge judge(Cluster cluster, Region region) {
         return judge(cluster, region, rules(cluster, region));
     }
 
     /** Like {@link #judge(Cluster, Region)}, for a caller that has the region's rules. */
     public static LayoutJudge judge(Cluster cluster, Region region, List<Rule> rules) {
-        return new LayoutJudge(
-                cluster.stores(),
-                rules,
-                peer -> sound(cluster, region, peer) ? Standing.SOUND : Standing.FAILING);
+        return new LayoutJudge(cluster.stores(), rules, peer -> standing(cluster, region, peer));
     }
 
-    private static boolean sound(Cluster cluster, Region region, Peer planned) {
+    private static Standing standing(Cluster cluster, Region region, Peer planned) {
         Store store = cluster.stores().get(planned.storeId());
-        if (store == null || !store.up() || store.inMaintenance() || store.silent(cluster.now())) {
-            return false;
+        Peer peer = region.healthy() ? null : region.peerOn(planned.storeId());
+        if (store == null
+                || store.silent(cluster.now())
+                || (peer != null && region.down(peer.id()) != null)) {
+            return Standing.GONE;
         }
-        Peer peer = region.healthy() ? null : region.peerOn(store.id());
         // A learner is promoted only when it has caught up.
-        return peer == null
-                || (region.down(peer.id()) == null
-                        && (!region.isPending(peer.id()) || peer.role() != planned.role()));
+        boolean lags =
+                peer != null
+                        && region.isPending(peer.id())
+                        && !(peer.isLearner() && !planned.isLearner());
+        return lags || !store.up() || store.inMaintenance() ? Standing.FAILING : Standing.SOUND;
     }
 
     /** Returns the stores of the healthy voters that take leaders now, whatever the rules say. */
@@ -139,7 +138,7 @@ public final class Replicas {
         for (Peer peer : region.peers()) {
             Store store = cluster.stores().get(peer.storeId());
             if (peer.canLead()
-                    && sound(cluster, region, peer)
+                    && standing(cluster, region, peer) == Standing.SOUND
                     && StoreFilter.check(
                                     cluster, store, StoreFilter.Role.LEADER_TARGET, Priority.HIGH)
                             == null) {

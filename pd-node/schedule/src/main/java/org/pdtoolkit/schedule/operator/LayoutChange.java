@@ -7,6 +7,8 @@ import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.LayoutJudge;
+import org.pdtoolkit.schedule.rule.LayoutJudge.Standing;
+import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.Violations;
 
 /**
@@ -14,7 +16,8 @@ import org.pdtoolkit.schedule.rule.Violations;
  *
  * @param after the violations of the final layout, with the worst of the possible leaders
  * @param allowed whether PD may run the operator on its own: the layout gets no worse, or no worse
- *     than it must so that the leader leaves a store that takes no leaders
+ *     than it must so that the leader leaves a store that takes no leaders. It also keeps the live
+ *     voters that the rules ask for
  */
 public record LayoutChange(Violations before, Violations after, boolean allowed) {
     /** The change of an operator to which no placement rule applies. */
@@ -33,10 +36,24 @@ public record LayoutChange(Violations before, Violations after, boolean allowed)
             Violations one = judge.judge(peers, leader).violations();
             after = one.worseThan(after) ? one : after;
         }
+        boolean loses = liveVoters(judge, peers) < liveVoters(judge, region.peers());
         return new LayoutChange(
                 before,
                 after,
-                !after.worseThan(before) || evacuates(cluster, region, judge, after));
+                !loses && (!after.worseThan(before) || evacuates(cluster, region, judge, after)));
+    }
+
+    /** Counts the voters that are not down, wherever they are, up to the number in the rules. */
+    private static int liveVoters(LayoutJudge judge, Collection<Peer> peers) {
+        int wanted = 0;
+        for (Rule rule : judge.rules()) {
+            wanted += rule.role() == Rule.Role.LEARNER ? 0 : rule.count();
+        }
+        int live = 0;
+        for (Peer peer : peers) {
+            live += peer.isLearner() || judge.standings().apply(peer) == Standing.GONE ? 0 : 1;
+        }
+        return Math.min(live, wanted);
     }
 
     private static boolean evacuates(
@@ -50,11 +67,12 @@ public record LayoutChange(Violations before, Violations after, boolean allowed)
     }
 
     public boolean improves() {
-        return before.worseThan(after);
+        return allowed && before.worseThan(after);
     }
 
     /** Returns the warning for an operator that is not {@link #allowed}. */
     public String warning() {
-        return "the operator breaks the placement rules: it leaves " + after.text();
+        return "the operator breaks the placement rules: it leaves "
+                + (after.worseThan(before) ? after.text() : "too few live voters");
     }
 }

@@ -165,7 +165,9 @@ final class FitSearch {
             boolean gaps = served.size() < rules.get(rule).count();
             for (int i = 0; i < stores.length; i++) {
                 Peer peer = peers.get(i);
-                if (!served.contains(peer) && !(gaps && verdict.unused().contains(peer))) {
+                if (served.contains(peer)) {
+                    allowed[rule] |= 1L << i;
+                } else if (!gaps || !verdict.unused().contains(peer)) {
                     allowed[rule] &= ~(1L << i);
                 }
             }

@@ -72,7 +72,8 @@ public record LabelConstraint(String key, Op op, List<String> values) {
         return true;
     }
 
-    private static boolean exclusive(String label) {
+    /** Returns whether a store with this label matches only the rules that name it. */
+    public static boolean exclusive(String label) {
         return label.startsWith("$") || label.equals("engine") || label.equals("exclusive");
     }
 

@@ -26,6 +26,9 @@ import org.pdtoolkit.schedule.store.StoreTable;
 public record LayoutJudge(StoreTable stores, List<Rule> rules, Function<Peer, Standing> standings) {
     /** How much a matching wants to use a peer, the least first. */
     public enum Standing {
+        /** The peer is down, and serves no rule. */
+        GONE,
+        /** The peer is about to go or lags behind, and serves only in its present role. */
         FAILING,
         /** The peer does not exist yet, and can get any role. */
         POSSIBLE,
@@ -111,7 +114,7 @@ public record LayoutJudge(StoreTable stores, List<Rule> rules, Function<Peer, St
             for (int i = 0; i < peers.size(); i++) {
                 Peer peer = peers.get(i);
                 Store store = stores.get(peer.storeId());
-                if (rule.allows(store)) {
+                if (rule.allows(store) && mayServe(rule, peer, rated[i])) {
                     int from =
                             locations == null
                                     ? node
@@ -148,7 +151,7 @@ public record LayoutJudge(StoreTable stores, List<Rule> rules, Function<Peer, St
 
     private static int rank(Standing standing) {
         return switch (standing) {
-            case FAILING -> 0;
+            case GONE, FAILING -> 0;
             case POSSIBLE -> 1;
             case SOUND -> 2;
         };
@@ -156,6 +159,11 @@ public record LayoutJudge(StoreTable stores, List<Rule> rules, Function<Peer, St
 
     private static boolean forLearners(Rule rule) {
         return rule.role() == Rule.Role.LEARNER;
+    }
+
+    private static boolean mayServe(Rule rule, Peer peer, Standing standing) {
+        return standing != Standing.GONE
+                && (standing != Standing.FAILING || hasRole(rule, peer, standing));
     }
 
     private static boolean hasRole(Rule rule, Peer peer, Standing standing) {

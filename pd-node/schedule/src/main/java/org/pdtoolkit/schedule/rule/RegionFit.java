@@ -9,9 +9,9 @@ import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreTable;
 
 /**
- * The assignment of a region's peers to its placement rules. It is as good as the one that {@link
- * LayoutJudge} finds, and PD's choice wherever that is. A rule that lacks peers also gets those
- * that break its isolation level.
+ * The assignment of a region's peers to its placement rules. It is PD's choice, unless all peers
+ * are healthy and stay, and {@link LayoutJudge} finds a better one. A rule that lacks peers also
+ * gets those that break its isolation level.
  *
  * @param rules one entry per rule, in rule order; empty if no rule applies to the region
  * @param orphans the peers that no rule needs, healthy ones first, then by id
@@ -61,14 +61,21 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
 
         /** Returns whether the rule allows a store in place of one of its own. */
         private boolean takes(Store store, long instead) {
-            return rule.allows(store)
-                    && !(rule.isolates()
-                            && Isolation.shared(
-                                    rule,
-                                    store,
-                                    stores.stream()
-                                            .filter(other -> other.id() != instead)
-                                            .toList()));
+            return rule.allows(store) && !crowds(store, instead);
+        }
+
+        /** Returns whether the replacement would leave fewer locations at the isolation level. */
+        private boolean crowds(Store store, long instead) {
+            if (!rule.isolates()) {
+                return false;
+            }
+            List<Store> others = stores.stream().filter(other -> other.id() != instead).toList();
+            return Isolation.shared(rule, store, others)
+                    && stores.stream()
+                            .noneMatch(
+                                    old ->
+                                            old.id() == instead
+                                                    && Isolation.shared(rule, old, others));
         }
 
         public boolean hasPeerOn(long storeId) {
@@ -100,7 +107,9 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
             StoreTable stores, List<Rule> rules, Region region, LongToIntFunction witnesses) {
         RegionFit fit = new FitSearch(stores, rules, region, witnesses).best();
         // A single rule has no choice unless there are orphans.
-        if (fit.defects() == 0 || (rules.size() < 2 && fit.orphans.isEmpty())) {
+        if (fit.defects() == 0
+                || (rules.size() < 2 && fit.orphans.isEmpty())
+                || !steady(stores, region)) {
             return fit;
         }
         LayoutJudge judge = LayoutJudge.of(stores, rules);
@@ -108,6 +117,14 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
         return fit.violations(judge, region, best.violations()).worseThan(best.violations())
                 ? new FitSearch(stores, rules, region, witnesses).within(best).best()
                 : fit;
+    }
+
+    /** Returns whether a matching may rely on every peer. */
+    private static boolean steady(StoreTable stores, Region region) {
+        return region.healthy()
+                && region.peers().stream()
+                        .map(peer -> stores.get(peer.storeId()))
+                        .allMatch(store -> store != null && store.up());
     }
 
     /** Rates this matching. A leader that is an orphan does not count, because it will move. */

@@ -237,4 +237,41 @@ class RuleCheckerTest {
         assertEquals(
                 "replace-rule-offline-peer HIGH AL3 PL3 TL1>3 RP1", scenario.nextOperator("1*"));
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    1z1/away 2z2 3z2 4z3 5z3 | 3; 1 learner [z3] | 2*,3,4,1Ldp | AL5
+                    1z1 2z2 3z2 4z3          | 3; 1 learner [z3] | 2*,3,4,1Lp  | none
+                    1z1/removing 2z2 3z2 4z3 | 3; 1 learner [z3] | 2*,3,4,1L   | RP1
+                    1z1/down 2z2 3z2 4z3     | 3; 1 learner [z3] | 2*,1dp,4,3L | PL3 RP1
+                    1z1 2z1/down 3z2 4z1     | 3 /zone !zone     | 1*,2dp,3,4L | PL4 RP2
+                    1z1 2z1/removing 3z2 4z1 | 3 /zone !zone     | 1*,2,3,4    | RP2
+                    1z2/away 2z3 3z3 4z3/removing | 3 /zone      | 3*,1dp,4,2  | none
+                    """)
+    void noRepairReliesOnAFailingPeerOrGivesUpALiveVoter(
+            String stores, String rules, String peers, String steps) {
+        String next = scenario(stores, rules).nextOperator(peers);
+        assertEquals(steps, next.replaceFirst("^[a-z-]+ (HIGH )?", ""));
+    }
+
+    @Test
+    void aLeavingLeaderStaysUntilALearnerCanSucceedIt() {
+        Scenario scenario =
+                scenario(
+                        "1z1 2z2 3z1 4z2t1 5z2t1/removing",
+                        "1 leader [t1]; 2 follower; 1 learner [z2]");
+        assertEquals("add-rule-peer HIGH AL1 PL1", scenario.nextOperator("2,3,4L,5*"));
+        assertEquals("fix-peer-role PL4", scenario.nextOperator("1,2,3,4L,5*"));
+    }
+
+    @Test
+    void aLeaderLeavesTheStoreOfAWitness() {
+        Scenario scenario = scenario("1z1 2z2 3z3", "2 [z1+z2]; 1 witness [z3]");
+        assertEquals(
+                "fix-follower-role TL3>1",
+                scenario.with(Setting.ENABLE_WITNESS, true).nextOperator("1,2,3*"));
+    }
 }

@@ -89,6 +89,8 @@ class RegionFitTest {
                     a   | 1111*,1121,1131 | 1 leader [h1+h2] /host; 2 /host | 1111 | 1121 | true
                     b | 1111*,2111,1115L | 2 /zone; 1 learner [tiflash] /host | 1115 | 2115 | true
                     b | 1111*,2111,1115L | 2 /zone; 1 learner [tiflash] /host | 1115 | 1112 | false
+                    d   | 1111*,2111,1121 | 3 /zone,rack,host !host         | 1121 | 2112 | false
+                    e   | 1111*,1121,2111 | 3 /zone !zone                   | 1121 | 1131 | true
                     # An orphan peer cannot be replaced.
                     c   | 1111*,1112      | 1                               | 1112 | 1113 | false
                     """)

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -32,11 +33,24 @@ record LayoutOracle(Map<Long, Map<String, String>> labels, List<Need> needs) {
         Layout ledBy(long store) {
             return new Layout(learners, store);
         }
+
+        Layout without(Set<Long> stores) {
+            Map<Long, Boolean> rest = new TreeMap<>(learners);
+            rest.keySet().removeAll(stores);
+            return new Layout(rest, leader);
+        }
     }
 
     /** Returns the missing voters and learners, wrong roles, leader's faults and extra peers. */
     int[] distance(Layout layout) {
         return best(layout, new ArrayList<>(layout.learners().keySet()), emptyAssignment(), 0);
+    }
+
+    /** Counts the voters in any location, up to the number that the rules ask for. */
+    long voters(Layout layout) {
+        return Math.min(
+                layout.learners().values().stream().filter(learner -> !learner).count(),
+                needs.stream().filter(need -> !need.learner()).mapToInt(Need::count).sum());
     }
 
     boolean valid(Layout layout) {

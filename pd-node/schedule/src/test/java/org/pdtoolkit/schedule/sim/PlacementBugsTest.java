@@ -37,7 +37,7 @@ class PlacementBugsTest {
                 164,
                 "balance-region-scheduler",
                 unjudged("balance-region-scheduler"),
-                PlantedBug.patch("rule/RegionFit.java", "!(rule.isolates()", "!(false"));
+                PlantedBug.patch("rule/RegionFit.java", "&& !crowds(store, instead)", ""));
     }
 
     @Test

@@ -2,8 +2,10 @@ package org.pdtoolkit.schedule.sim;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.operator.AddLearner;
@@ -34,13 +36,26 @@ final class PlacementInvariant {
         if (region.inJointState()) {
             return null;
         }
-        Layout before = layout(region);
+        Layout whole = layout(region);
+        Set<Long> failing = new HashSet<>();
+        Set<Long> down = new HashSet<>();
+        for (Peer peer : region.peers()) {
+            StoreAssessment store = cluster.assess(peer.storeId());
+            if (store.absent() || region.down(peer.id()) != null) {
+                down.add(store.id());
+            }
+            if (down.contains(store.id())
+                    || store.is(StoreAssessment.State.LEAVING)
+                    || region.isPending(peer.id())) {
+                failing.add(store.id());
+            }
+        }
+        Layout before = whole.without(failing);
         int[] allowed = oracle.distance(before);
-        boolean troubled = !region.healthy();
         int[] elsewhere = null;
         for (Peer peer : region.peers()) {
             StoreAssessment store = cluster.assess(peer.storeId());
-            troubled |= store.absent() || store.is(StoreAssessment.State.LEAVING);
+
             int[] led = oracle.distance(before.ledBy(peer.storeId()));
             if (!peer.isLearner() && store.leaderObstacle() == null) {
                 elsewhere =
@@ -52,10 +67,18 @@ final class PlacementInvariant {
             allowed = elsewhere;
         }
         // While a peer fails, only the replicas' number and locations must not suffer.
-        int compared = troubled ? 2 : allowed.length;
-        for (Layout after : results(before, operator.steps())) {
-            if (Arrays.compare(oracle.distance(after), 0, compared, allowed, 0, compared) > 0) {
-                return "%s makes %s worse: %s".formatted(operator, before, after);
+        int compared = failing.isEmpty() ? allowed.length : 2;
+        for (Layout after : results(whole, operator.steps())) {
+            if (Arrays.compare(
+                                    oracle.distance(after.without(failing)),
+                                    0,
+                                    compared,
+                                    allowed,
+                                    0,
+                                    compared)
+                            > 0
+                    || oracle.voters(after.without(down)) < oracle.voters(whole.without(down))) {
+                return "%s makes %s worse: %s".formatted(operator, whole, after);
             }
         }
         return null;

@@ -303,7 +303,10 @@ final class PlacementSimulation {
             return null;
         }
         Set<String> reasons = new TreeSet<>();
-        pd.patrol().explain(region, (by, reason, id, store) -> reasons.add(store + " " + reason));
+        pd.patrol()
+                .explain(
+                        cluster.regions().get(region.id()),
+                        (by, reason, id, store) -> reasons.add(store + " " + reason));
         return "region %d %s a valid layout: %s under %s%nreasons %s%noperator %s%nlast %s"
                 .formatted(
                         region.id(),

@@ -6,6 +6,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.model.Fields;
@@ -114,15 +115,18 @@ final class RegionChecks {
                 examples.addAll(sample.ids());
             }
         }
-        if (wrong.isEmpty()) {
-            RegionSample misplaced = misplaced();
-            if (misplaced.count() > 0) {
-                wrong.add(misplaced.count() + " misplaced ('pdctl region --check misplaced')");
-                examples.addAll(misplaced.ids());
-            }
+        Optional<RegionSample> misplaced = wrong.isEmpty() ? misplaced() : Optional.empty();
+        if (misplaced.isPresent() && misplaced.get().count() > 0) {
+            wrong.add(misplaced.get().count() + " misplaced ('pdctl region --check misplaced')");
+            examples.addAll(misplaced.get().ids());
         }
         if (wrong.isEmpty()) {
-            report.ok(REPLICAS, "no region has a missing, down or lagging peer");
+            report.ok(
+                    REPLICAS,
+                    "no region has a missing, down or lagging peer"
+                            + (misplaced.isPresent()
+                                    ? ""
+                                    : "; for the rules, run 'pdctl region --check misplaced'"));
         } else {
             explain("unhealthy regions: " + String.join(", ", wrong), examples, onDeadStores > 0);
         }
@@ -132,8 +136,8 @@ final class RegionChecks {
         return RegionSample.read(cluster.client(), "regions/check/" + kind);
     }
 
-    /** Returns the regions that break a rule, or none if the server cannot find them. */
-    private RegionSample misplaced() {
+    /** Returns the regions that break a rule, if the server can find them. */
+    private Optional<RegionSample> misplaced() {
         return new RegionQueries(
                         new RegionLists(cluster.client(), false),
                         RegionFilter.ofChecks(Set.of(PlacementCheck.NAME)),
@@ -145,8 +149,7 @@ final class RegionChecks {
                                         page.matched(),
                                         page.regions().stream()
                                                 .map(listed -> listed.region().id())
-                                                .toList()))
-                .orElse(new RegionSample(0, List.of()));
+                                                .toList()));
     }
 
     /** Returns the regions with pending peers, unless moves explain them or they soon catch up. */

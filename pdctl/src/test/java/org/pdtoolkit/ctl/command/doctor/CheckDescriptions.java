@@ -119,7 +119,7 @@ public final class CheckDescriptions {
         add(
                 "replicas",
                 "Warns of regions with a missing, down or lagging peer, with a peer on"
-                        + " a dead store, or that break a placement rule.");
+                        + " a dead store, or, from pd-node 0.10.0, that break a placement rule.");
         add("holes", "Fails if no region covers a key range.");
         add("ids", "Fails if an id that is in use is above those that PD has reserved.");
         add(
