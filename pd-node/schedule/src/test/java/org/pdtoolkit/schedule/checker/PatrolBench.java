@@ -5,7 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.FakeStores;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
@@ -16,10 +18,12 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
+import org.pdtoolkit.schedule.store.NodeState;
+import org.pdtoolkit.schedule.store.Store;
 
 /**
- * Prints the cost of a full patrol over healthy regions on the thread that also processes
- * heartbeats.
+ * Prints the cost of a full patrol over healthy regions, and of a drain, on the thread that also
+ * processes heartbeats.
  *
  * <p>The argument is the number of regions. They are spread over 100 stores in 5 zones and 50
  * hosts.
@@ -79,6 +83,35 @@ public final class PatrolBench {
         set(Setting.LOCATION_LABELS, List.of("zone", "host"));
         rounds("by zone and host", true);
         rounds("nothing remembered", false);
+        drain(1);
+        drain(11);
+        drain(21);
+    }
+
+    /** Drains ten stores without store limits. The stores execute each command at once. */
+    private void drain(long first) {
+        set(Setting.DEFAULT_ADD_PEER_LIMIT, 0.0);
+        set(Setting.DEFAULT_REMOVE_PEER_LIMIT, 0.0);
+        List<Store> leaving =
+                LongStream.range(first, first + 10).mapToObj(cluster.stores()::get).toList();
+        leaving.forEach(store -> store.info(store.info().withState(NodeState.REMOVING)));
+        OperatorController operators = new OperatorController(cluster);
+        Patrol patrol = new Patrol(cluster, operators);
+        FakeStores stores = new FakeStores(cluster, operators);
+        long start = cpuNanos();
+        while (leaving.stream()
+                .anyMatch(store -> cluster.regions().onStore(store.id()).count() > 0)) {
+            cluster.now(cluster.now() + 10);
+            cluster.stores().all().forEach(s -> s.heartbeat(s.stats(), cluster.now()));
+            patrol.tick(DiagnosisListener.SILENT, () -> false);
+            stores.executeCommands();
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "%-30s %,6d ms of CPU for %,d peers%n",
+                "drain of ten stores",
+                (cpuNanos() - start) / 1_000_000,
+                stores.peersMoved());
     }
 
     private void set(Setting setting, Object value) {

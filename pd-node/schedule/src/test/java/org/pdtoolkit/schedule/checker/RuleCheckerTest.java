@@ -264,7 +264,7 @@ class RuleCheckerTest {
                         "1z1 2z2 3z1 4z2t1 5z2t1/removing",
                         "1 leader [t1]; 2 follower; 1 learner [z2]");
         assertEquals("add-rule-peer HIGH AL1 PL1", scenario.nextOperator("2,3,4L,5*"));
-        assertEquals("fix-peer-role PL4", scenario.nextOperator("1,2,3,4L,5*"));
+        assertEquals("fix-peer-role PL4 TL5>4", scenario.nextOperator("1,2,3,4L,5*"));
     }
 
     @Test
