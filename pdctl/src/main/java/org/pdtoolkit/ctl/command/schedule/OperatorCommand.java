@@ -185,7 +185,8 @@ public final class OperatorCommand {
                         ? null
                         : Cancellation.orElse(() -> call.client().validate(write), null);
         WriteResults.show(call, Confirmation.send(call, write));
-        Json.list(report, "warnings").forEach(warning -> call.note("warning: " + warning));
+        Json.list(report, "warnings")
+                .forEach(warning -> call.session().console().note("warning: " + warning));
         Object region = body.getOrDefault("region_id", body.get("source_region_id"));
         if (call.isForPeople() && region != null) {
             call.note("follow it with 'pdctl operator check " + region + "'");
