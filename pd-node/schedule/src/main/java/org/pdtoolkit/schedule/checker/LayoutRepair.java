@@ -18,6 +18,7 @@ import org.pdtoolkit.schedule.rule.LayoutJudge;
 import org.pdtoolkit.schedule.rule.LayoutJudge.Standing;
 import org.pdtoolkit.schedule.rule.LayoutJudge.Verdict;
 import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.Violations;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -190,11 +191,10 @@ final class LayoutRepair {
 
     /** Removes a surplus peer if it is leaving, or if the region has all that it needs. */
     private Operator remove(Peer peer, Verdict now) {
-        boolean needless =
-                now.violations().roles() == 0
-                        && Replicas.judge(cluster, region).judge(region).violations().wanted() == 0;
+        Violations live = Replicas.judge(cluster, region).judge(region).violations();
+        boolean needless = now.violations().roles() == 0 && live.wanted() == 0;
         Store store = cluster.stores().get(peer.storeId());
-        boolean leaving = store != null && !store.up() && now.violations().missingVoters() == 0;
+        boolean leaving = store != null && !store.up() && live.missingVoters() == 0;
         return surplus(peer) > 0 && (needless || leaving)
                 ? builder("remove-orphan-peer").remove(peer.storeId()).build()
                 : null;

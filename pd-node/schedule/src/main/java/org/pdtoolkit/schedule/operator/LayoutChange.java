@@ -36,24 +36,27 @@ public record LayoutChange(Violations before, Violations after, boolean allowed)
             Violations one = judge.judge(peers, leader).violations();
             after = one.worseThan(after) ? one : after;
         }
-        boolean loses = liveVoters(judge, peers) < liveVoters(judge, region.peers());
+        boolean loses = soundVoters(judge, peers) < soundVoters(judge, region.peers());
         return new LayoutChange(
                 before,
                 after,
                 !loses && (!after.worseThan(before) || evacuates(cluster, region, judge, after)));
     }
 
-    /** Counts the voters that are not down, wherever they are, up to the number in the rules. */
-    private static int liveVoters(LayoutJudge judge, Collection<Peer> peers) {
+    /**
+     * Counts the voters that are healthy and stay, wherever they are, up to the number in the
+     * rules.
+     */
+    private static int soundVoters(LayoutJudge judge, Collection<Peer> peers) {
         int wanted = 0;
         for (Rule rule : judge.rules()) {
             wanted += rule.role() == Rule.Role.LEARNER ? 0 : rule.count();
         }
-        int live = 0;
+        int sound = 0;
         for (Peer peer : peers) {
-            live += peer.isLearner() || judge.standings().apply(peer) == Standing.GONE ? 0 : 1;
+            sound += !peer.isLearner() && judge.standings().apply(peer) == Standing.SOUND ? 1 : 0;
         }
-        return Math.min(live, wanted);
+        return Math.min(sound, wanted);
     }
 
     private static boolean evacuates(
@@ -73,6 +76,6 @@ public record LayoutChange(Violations before, Violations after, boolean allowed)
     /** Returns the warning for an operator that is not {@link #allowed}. */
     public String warning() {
         return "the operator breaks the placement rules: it leaves "
-                + (after.worseThan(before) ? after.text() : "too few live voters");
+                + (after.worseThan(before) ? after.text() : "too few healthy voters");
     }
 }

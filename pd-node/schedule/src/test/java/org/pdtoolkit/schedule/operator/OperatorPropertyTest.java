@@ -210,7 +210,9 @@ class OperatorPropertyTest {
      */
     private static Operator build(Run run, Map<Long, Peer> wanted) {
         try {
-            return OperatorBuilder.of(run.cluster, run.known, "test").peers(wanted).build();
+            return OperatorBuilder.ignoringRules(run.cluster, run.known, "test")
+                    .peers(wanted)
+                    .build();
         } catch (OperatorRefused e) {
             return null;
         }

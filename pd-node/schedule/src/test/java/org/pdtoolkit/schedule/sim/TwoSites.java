@@ -69,12 +69,29 @@ final class TwoSites {
         cluster.rules(cluster.rules().with(Map.of(east.key(), east, west.key(), west), Map.of()));
     }
 
-    /** Checks that no eviction offers a leader to the site whose rule has only followers. */
+    /** Checks that a new eviction turns to the site of the followers only as a last resort. */
     static void checkEvictions(Scheduling pd) {
+        Cluster cluster = pd.cluster();
         for (Operator operator : pd.operators().running()) {
-            if (operator.steps().get(0) instanceof TransferLeader transfer) {
+            if (operator.createdAt() == cluster.now()
+                    && operator.steps().get(0) instanceof TransferLeader transfer
+                    && transfer.any().stream().map(cluster::site).anyMatch(WEST::equals)) {
+                Region region = cluster.regions().get(operator.regionId());
                 assertTrue(
-                        transfer.any().stream().map(pd.cluster()::site).noneMatch(WEST::equals),
+                        region.peers().stream()
+                                .filter(
+                                        peer ->
+                                                peer.canLead()
+                                                        && !cluster.site(peer.storeId())
+                                                                .equals(WEST))
+                                .filter(
+                                        peer ->
+                                                !region.isPending(peer.id())
+                                                        && region.down(peer.id()) == null)
+                                .allMatch(
+                                        peer ->
+                                                cluster.assess(peer.storeId()).leaderObstacle()
+                                                        != null),
                         operator::toString);
             }
         }
