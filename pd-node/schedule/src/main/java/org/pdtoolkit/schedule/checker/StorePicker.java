@@ -169,14 +169,15 @@ final class StorePicker {
         }
         // Search all stores only if the old store shares its top-level location with another peer.
         // Otherwise the isolation is already the best possible, as it is for most regions.
-        return shares
-                ? find(
-                        others,
-                        others,
-                        Isolation.towards(old, others, rule.locationLabels()),
-                        0,
-                        mustLead(old.id()))
-                : Pick.NONE;
+        if (!shares) {
+            return Pick.NONE;
+        }
+        double now = Isolation.towards(old, others, rule.locationLabels());
+        Pick pick = find(others, others, now, 0, mustLead(old.id()));
+        // Copies that do not finish would take the operator slots of more urgent repairs.
+        boolean stalled =
+                pick.store() != null && StoreWaits.stalled(cluster, pick.store(), pendingMib);
+        return stalled ? Pick.LATER : pick;
     }
 
     private static List<Store> without(List<Store> stores, long id) {

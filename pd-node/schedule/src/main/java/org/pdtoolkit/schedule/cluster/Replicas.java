@@ -118,6 +118,10 @@ public final class Replicas {
 
     private static Standing standing(Cluster cluster, Region region, Peer planned) {
         Store store = cluster.stores().get(planned.storeId());
+        if (store != null && store.inMaintenance()) {
+            // Its peer is expected back, even if it is down.
+            return Standing.FAILING;
+        }
         Peer peer = region.healthy() ? null : region.peerOn(planned.storeId());
         if (store == null
                 || store.silent(cluster.now())
@@ -129,7 +133,7 @@ public final class Replicas {
                 peer != null
                         && region.isPending(peer.id())
                         && !(peer.isLearner() && !planned.isLearner());
-        return lags || !store.up() || store.inMaintenance() ? Standing.FAILING : Standing.SOUND;
+        return lags || !store.up() ? Standing.FAILING : Standing.SOUND;
     }
 
     /** Returns the stores of the healthy voters that take leaders now, whatever the rules say. */

@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule.operator;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.region.Peer;
@@ -16,8 +17,8 @@ import org.pdtoolkit.schedule.rule.Violations;
  *
  * @param after the violations of the final layout, with the worst of the possible leaders
  * @param allowed whether PD may run the operator on its own: the layout gets no worse, or no worse
- *     than it must so that the leader leaves a store that takes no leaders. It also keeps the live
- *     voters that the rules ask for
+ *     than it must so that the leader leaves a store that takes no leaders. It also gives up no
+ *     healthy voter unless enough live ones remain
  */
 public record LayoutChange(Violations before, Violations after, boolean allowed) {
     /** The change of an operator to which no placement rule applies. */
@@ -36,7 +37,9 @@ public record LayoutChange(Violations before, Violations after, boolean allowed)
             Violations one = judge.judge(peers, leader).violations();
             after = one.worseThan(after) ? one : after;
         }
-        boolean loses = soundVoters(judge, peers) < soundVoters(judge, region.peers());
+        boolean loses =
+                losesVoter(judge, region, peers, standing -> standing == Standing.SOUND)
+                        && losesVoter(judge, region, peers, standing -> standing != Standing.GONE);
         return new LayoutChange(
                 before,
                 after,
@@ -44,19 +47,20 @@ public record LayoutChange(Violations before, Violations after, boolean allowed)
     }
 
     /**
-     * Counts the voters that are healthy and stay, wherever they are, up to the number in the
-     * rules.
+     * Returns whether fewer such voters remain, in any location, than there were and the rules ask
+     * for.
      */
-    private static int soundVoters(LayoutJudge judge, Collection<Peer> peers) {
-        int wanted = 0;
-        for (Rule rule : judge.rules()) {
-            wanted += rule.role() == Rule.Role.LEARNER ? 0 : rule.count();
-        }
-        int sound = 0;
-        for (Peer peer : peers) {
-            sound += !peer.isLearner() && judge.standings().apply(peer) == Standing.SOUND ? 1 : 0;
-        }
-        return Math.min(sound, wanted);
+    private static boolean losesVoter(
+            LayoutJudge judge, Region region, Collection<Peer> peers, Predicate<Standing> counts) {
+        Predicate<Peer> voter =
+                peer -> !peer.isLearner() && counts.test(judge.standings().apply(peer));
+        long left = peers.stream().filter(voter).count();
+        return left < region.peers().stream().filter(voter).count()
+                && left
+                        < judge.rules().stream()
+                                .filter(rule -> rule.role() != Rule.Role.LEARNER)
+                                .mapToInt(Rule::count)
+                                .sum();
     }
 
     private static boolean evacuates(

@@ -38,11 +38,14 @@ final class PlacementInvariant {
         }
         Layout whole = layout(region);
         Set<Long> failing = new HashSet<>();
+        Set<Long> down = new HashSet<>();
 
         for (Peer peer : region.peers()) {
             StoreAssessment store = cluster.assess(peer.storeId());
-            if (store.absent()
-                    || region.down(peer.id()) != null
+            if (store.absent() || region.down(peer.id()) != null) {
+                down.add(store.id());
+            }
+            if (down.contains(store.id())
                     || store.is(StoreAssessment.State.LEAVING)
                     || region.isPending(peer.id())) {
                 failing.add(store.id());
@@ -75,7 +78,9 @@ final class PlacementInvariant {
                                     0,
                                     compared)
                             > 0
-                    || oracle.voters(after.without(failing)) < oracle.voters(before)) {
+                    || (oracle.voters(after.without(failing)) < oracle.voters(before)
+                            && oracle.voters(after.without(down))
+                                    < oracle.voters(whole.without(down)))) {
                 return "%s makes %s worse: %s".formatted(operator, whole, after);
             }
         }

@@ -44,11 +44,12 @@ class ProgressSimulationTest {
     }
 
     /**
-     * Seeds with an eviction that cancels a drain on a slow store, and with an unsafe promotion.
+     * Seeds with an eviction that cancels a drain on a slow store, an unsafe promotion, better
+     * locations on a stalled store, and surplus voters beside leaving ones.
      */
     @Tag("slow")
     @ParameterizedTest
-    @ValueSource(longs = {1_409, 1_492, 1_593})
+    @ValueSource(longs = {1_409, 1_492, 1_593, 361, 622, 828})
     void rareSeedsFinish(long seed) {
         assertNull(ProgressSimulation.violation(seed));
     }
