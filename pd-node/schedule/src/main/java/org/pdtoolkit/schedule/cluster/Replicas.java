@@ -118,8 +118,8 @@ public final class Replicas {
 
     private static Standing standing(Cluster cluster, Region region, Peer planned) {
         Store store = cluster.stores().get(planned.storeId());
-        if (store != null && store.inMaintenance()) {
-            // Its peer is expected back, even if it is down.
+        if (store != null && store.inMaintenance() && onlyMaintenanceIsDown(cluster, region)) {
+            // Its peer is expected back, and is not replaced unless another one fails.
             return Standing.FAILING;
         }
         Peer peer = region.healthy() ? null : region.peerOn(planned.storeId());
@@ -133,7 +133,13 @@ public final class Replicas {
                 peer != null
                         && region.isPending(peer.id())
                         && !(peer.isLearner() && !planned.isLearner());
-        return lags || !store.up() ? Standing.FAILING : Standing.SOUND;
+        return lags || !store.up() || store.inMaintenance() ? Standing.FAILING : Standing.SOUND;
+    }
+
+    private static boolean onlyMaintenanceIsDown(Cluster cluster, Region region) {
+        return region.downPeers().stream()
+                .map(down -> cluster.stores().get(down.peer().storeId()))
+                .allMatch(store -> store != null && store.inMaintenance());
     }
 
     /** Returns the stores of the healthy voters that take leaders now, whatever the rules say. */
