@@ -219,6 +219,7 @@ def play_etcd(job, shared):
         def __init__(self, options, cluster):
             cluster.dead = "http://127.0.0.1:%d" % closed_port
             super().__init__(options, cluster)
+            self.has_removed = False
 
         def run(self, case):
             if "until" in case:
@@ -231,6 +232,7 @@ def play_etcd(job, shared):
             except Exception as error:
                 results[case["id"]] = "%s: %s" % (type(error).__name__, error)
                 raise
+            self.has_removed = case.get("argv", [])[:2] == ["member", "remove"]
             # etcdctl pads a cluster id that has a leading zero; the recorded id has none.
             if "stdout" in actual:
                 actual["stdout"] = re.sub(r"cluster +<CLUSTER>", "cluster <CLUSTER>",
@@ -271,6 +273,13 @@ def play_etcd(job, shared):
             if case["op"] in ("restart", "join"):
                 self.await_listening(case["node"])
             return actual
+
+        def do_sleep(self, case):
+            # After a removal, the pause gives the member time to exit. It forwards calls until then.
+            if self.has_removed:
+                wait_until(lambda: any(node.poll() is not None for node in self.c.proc.values()),
+                           LISTEN_TIMEOUT)
+            return super().do_sleep(case)
 
         def await_listening(self, node):
             urls = (self.c.client[node], self.c.peer[node])
