@@ -31,8 +31,6 @@ import org.pdtoolkit.raft.ChangeType;
  * committed.
  */
 final class MemberService implements MemberChanges {
-    /** A peer counts as healthy after it has been connected this long, as in etcd. */
-    private static final long HEALTHY_MILLIS = 5_000;
 
     /**
      * How many learners a join may add beyond max-learners. Neither simultaneous joins nor the
@@ -340,9 +338,7 @@ final class MemberService implements MemberChanges {
     }
 
     private long healthy(List<Member> members) {
-        return members.stream()
-                .filter(m -> m.id() == self || network.connectedMillis(m.id()) >= HEALTHY_MILLIS)
-                .count();
+        return members.stream().filter(m -> network.status(m, self).stable()).count();
     }
 
     private static int quorum(int size) {

@@ -27,6 +27,9 @@ import org.pdtoolkit.member.peer.PeerNetwork;
  * <p>Thread-safe.
  */
 final class PeerDirectory {
+    /** A peer counts as healthy after it has been connected this long, as in etcd. */
+    private static final long STABLE_MILLIS = 5_000;
+
     private static final Logger LOG = LogManager.getLogger(PeerDirectory.class);
 
     private final NodeContext context;
@@ -95,10 +98,11 @@ final class PeerDirectory {
     /** Returns the state of the connections with a member. The local member is always linked. */
     PeerStatus status(Member member, long self) {
         return member.id() == self
-                ? new PeerStatus(member, true, Optional.of(ownUrls))
+                ? new PeerStatus(member, true, true, Optional.of(ownUrls))
                 : new PeerStatus(
                         member,
                         transport.connectedMillis(member.id()) >= 0,
+                        transport.connectedMillis(member.id()) >= STABLE_MILLIS,
                         transport.announcedUrls(member.id()));
     }
 

@@ -60,4 +60,29 @@ public interface PdScheduling {
      * thread if the queue is full.
      */
     void whenQueueHasCapacity(Runnable next);
+
+    /**
+     * Repeats a task on the "regions" thread while it returns true. Heartbeats are handled in
+     * between.
+     */
+    default CompletableFuture<Void> inSteps(Function<Scheduling, Boolean> step) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        repeat(step, done);
+        return done;
+    }
+
+    private void repeat(Function<Scheduling, Boolean> step, CompletableFuture<Void> done) {
+        CompletableFuture<Boolean> unused =
+                query(step)
+                        .whenComplete(
+                                (more, failure) -> {
+                                    if (failure != null) {
+                                        done.completeExceptionally(failure);
+                                    } else if (more) {
+                                        repeat(step, done);
+                                    } else {
+                                        done.complete(null);
+                                    }
+                                });
+    }
 }

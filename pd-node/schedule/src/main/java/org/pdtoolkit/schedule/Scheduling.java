@@ -262,8 +262,9 @@ public final class Scheduling {
     /** The cache ignores a growing down time, but a repair may wait for this very heartbeat. */
     private boolean peerBecomesLost(Region cached, Region report) {
         for (Region.DownPeer down : report.downPeers()) {
-            if (Replicas.lost(cluster, report, down.peer())
-                    && !Replicas.lost(cluster, cached, down.peer())) {
+            Region.DownPeer before = cached.down(down.peer().id());
+            if (Replicas.downTooLong(cluster, down)
+                    && (before == null || !Replicas.downTooLong(cluster, before))) {
                 return true;
             }
         }

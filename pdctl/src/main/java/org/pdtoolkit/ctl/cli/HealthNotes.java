@@ -9,32 +9,36 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.RegionQuorum;
-import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.ctl.model.RegionRepairs;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.text.Words;
 
 /** Notes for the views that rest on region heartbeats, about what those cannot show. */
 public final class HealthNotes {
+    private static final String INCOMPLETE = "the list may be incomplete: ";
+
     private HealthNotes() {}
 
     /**
      * Says what the lists of these checks cannot show yet, so that an empty one is no all-clear.
+     *
+     * @param noted whether the caller has said that some regions have not reported
      */
-    public static void afterChecks(Invocation call, Set<String> checks) {
-        boolean ofPeers =
-                Stream.of("down-peer", "pending-peer", "miss-peer").anyMatch(checks::contains);
-        if (!ofPeers && !checks.contains("no-quorum") && !checks.contains("no-leader")) {
+    public static void afterChecks(Invocation call, Set<String> checks, boolean noted) {
+        if (Set.of("not-reported").containsAll(checks)) {
             return;
         }
+        boolean ofPeers =
+                Stream.of("down-peer", "pending-peer", "miss-peer").anyMatch(checks::contains);
+        boolean ofStores = ofPeers || checks.contains("no-quorum") || checks.contains("no-leader");
         attempt(
                 call,
                 client -> {
-                    StoreLiveness stores = StoreLiveness.read(client);
-                    List<Long> silent = stores.in(StoreLiveness.State.SILENT);
-                    if (ofPeers && !silent.isEmpty()) {
-                        call.note(unreportedPeers(silent));
-                    } else {
+                    StoreLiveness stores = ofStores ? StoreLiveness.read(client) : null;
+                    if (ofPeers && !stores.in(StoreLiveness.State.SILENT).isEmpty()) {
+                        call.note(unreportedPeers(stores.in(StoreLiveness.State.SILENT)));
+                    } else if (!noted) {
                         noteNewLeader(call, client, stores);
                     }
                 });
@@ -75,14 +79,20 @@ public final class HealthNotes {
                                 .collect(Collectors.joining(",")));
     }
 
+    /** {@code stores} is null for checks that do not depend on the stores' heartbeats. */
     private static void noteNewLeader(Invocation call, PdClient client, StoreLiveness stores) {
-        // A region on silent stores may never report, so waiting would not help.
-        if (!stores.in(StoreLiveness.State.UNKNOWN).isEmpty()
-                || (stores.in(StoreLiveness.State.SILENT).isEmpty()
-                        && !RegionScan.sample(client).stream().allMatch(RegionScan::isReported))) {
+        if (stores != null && !stores.in(StoreLiveness.State.UNKNOWN).isEmpty()) {
             call.note(
-                    "the list may be incomplete: the PD leader has no heartbeat yet of some stores"
-                            + " or regions; try again in a minute");
+                    INCOMPLETE
+                            + "the PD leader has no heartbeat yet of some stores; try"
+                            + " again in a minute");
+            return;
+        }
+        RegionRepairs known = RegionRepairs.read(client, "none");
+        if (known.unreported() > 0) {
+            call.note(INCOMPLETE + known.unreportedText() + "; '--check not-reported' lists them");
+        } else if (known.guessed() && call.isForPeople()) {
+            call.note(RegionRepairs.GUESSED);
         }
     }
 

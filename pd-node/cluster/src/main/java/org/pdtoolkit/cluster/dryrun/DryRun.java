@@ -186,6 +186,10 @@ public final class DryRun implements PdScheduling, PdKv {
             if (!operator.layoutChange().allowed()) {
                 warnings.add(operator.layoutChange().warning());
             }
+            String obstacle = state.operators().firstObstacle(operator);
+            if (obstacle != null) {
+                warnings.add("PD cancels this operator before its first step: " + obstacle);
+            }
             reportOperator(
                     operator.regionId(), state.operators().get(operator.regionId()), operator);
         }

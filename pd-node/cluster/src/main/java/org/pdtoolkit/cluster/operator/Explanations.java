@@ -8,14 +8,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
-import org.pdtoolkit.schedule.checker.MissingPeer;
-import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
-import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.rule.LabelPurpose;
 import org.pdtoolkit.schedule.scheduler.Diagnosis;
 import org.pdtoolkit.schedule.scheduler.Scheduler;
 import org.pdtoolkit.schedule.store.Priority;
@@ -64,93 +59,7 @@ public final class Explanations {
         if (region == null) {
             throw new ApiException(RequestErrors.REGION_NOT_THERE, Long.toUnsignedString(id));
         }
-        RepairDiagnosis repair = new RepairDiagnosis(state);
-        Set<Finding> findings = new LinkedHashSet<>();
-        Set<Long> lost = repair.lostVoters(region);
-        if (!lost.isEmpty()) {
-            findings.add(RepairDiagnosis.noQuorum(lost));
-        }
-        findings.addAll(repair.halts());
-        findings.addAll(new MaintenanceDiagnosis(state).ofRegion(region));
-        Operator running = state.operators().get(id);
-        if (running != null) {
-            findings.add(Finding.remark("operators", "running: " + summary(running), 0));
-            if (!running.layoutChange().allowed()) {
-                findings.add(Finding.remark("operators", running.layoutChange().warning(), 0));
-            }
-        }
-        // Without a quorum, the checkers would judge a heartbeat from before the failure.
-        if (!lost.isEmpty()) {
-            return List.copyOf(findings);
-        }
-        List<Finding> silent = repair.silentPeers(region);
-        findings.addAll(silent);
-        List<Finding> remarks = new ArrayList<>();
-        ReasonText texts = new ReasonText(state);
-        DiagnosisListener skipped =
-                (checker, reason, regionId, storeId) -> {
-                    if (reason != Reason.REGION_FITS || silent.isEmpty()) {
-                        String text =
-                                describe(
-                                        texts,
-                                        reason,
-                                        checker,
-                                        regionId == id ? 0 : regionId,
-                                        storeId);
-                        if (reason == Reason.REGION_LABEL_REJECT) {
-                            text += pausePurpose(state, region);
-                        }
-                        remarks.add(Finding.remark(checker, text, storeId));
-                    }
-                };
-        List<Operator> next = state.patrol().check().explain(region, skipped);
-        if (!MissingPeer.of(state.cluster(), region).isEmpty()
-                || !Replicas.fullyReplicated(state.cluster(), region)) {
-            findings.addAll(repair.disabledRepair());
-        }
-        if (running == null) {
-            findings.addAll(repair.missingTargets(region, next));
-        }
-        findings.addAll(repair.strandedLeader(region));
-        findings.addAll(MergeDiagnosis.of(state, region));
-        findings.addAll(remarks);
-        for (Operator operator : next) {
-            findings.add(Finding.remark("checkers", "would create: " + summary(operator), 0));
-        }
-        return List.copyOf(findings);
-    }
-
-    private static String pausePurpose(Scheduling state, Region region) {
-        return state.cluster().labels().rulesAt(region).stream()
-                .filter(rule -> !rule.value("schedule").isEmpty())
-                .findFirst()
-                .map(
-                        rule ->
-                                (", set by the label rule "
-                                                + rule.id()
-                                                + " "
-                                                + LabelPurpose.of(rule))
-                                        .strip())
-                .orElse("");
-    }
-
-    /**
-     * Describes a checker's reason.
-     *
-     * @param neighbour the adjacent region that the reason refers to, or 0
-     */
-    private static String describe(
-            ReasonText texts, Reason reason, String checker, long neighbour, long storeId) {
-        if (reason == Reason.REGION_TOO_LARGE && neighbour != 0) {
-            return "adjacent region %s is too large to merge into"
-                    .formatted(Long.toUnsignedString(neighbour));
-        }
-        // The rule checker gives this reason with a store only for an orphan peer that it keeps.
-        if (reason == Reason.REGION_UNHEALTHY && storeId != 0) {
-            return "the surplus peer on this store is kept until every placement rule has all its"
-                    + " peers and they are healthy";
-        }
-        return texts.of(reason, checker, storeId);
+        return new RegionDiagnosis(state, region).findings();
     }
 
     private static List<Finding> explainStore(Scheduling state, long id) {
@@ -255,9 +164,5 @@ public final class Explanations {
                             "store state", text.formatted(store.stats().slowScore()), store.id()));
         }
         return findings;
-    }
-
-    private static String summary(Operator operator) {
-        return operator.description() + " (" + operator.brief() + ")";
     }
 }

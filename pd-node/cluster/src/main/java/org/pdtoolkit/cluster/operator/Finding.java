@@ -53,7 +53,9 @@ public record Finding(
         STORE_UNREGISTERED,
         NO_MERGE,
         STORE_REFUSED,
-        LEADER_MISPLACED;
+        LEADER_MISPLACED,
+        PEER_DOWN,
+        NOT_REPORTED;
 
         /** Returns the name in the HTTP API, such as {@code no-quorum}. */
         public String text() {

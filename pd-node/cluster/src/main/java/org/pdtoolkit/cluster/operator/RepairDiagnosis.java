@@ -192,6 +192,55 @@ final class RepairDiagnosis {
         return found;
     }
 
+    /**
+     * Returns a finding for each peer that is down although its store runs. The checkers leave such
+     * a peer alone: a broken link between two stores would otherwise move all regions that they
+     * share.
+     */
+    List<Finding> downOnRunningStores(Region region) {
+        List<Finding> found = new ArrayList<>();
+        for (Region.DownPeer down : region.downPeers()) {
+            Store store = cluster.stores().get(down.peer().storeId());
+            if (store == null
+                    || !store.up()
+                    || store.inMaintenance()
+                    || !cluster.assess(store).connected()) {
+                continue;
+            }
+            String name = ReasonText.stores(List.of(store.id()));
+            String text =
+                    ("the peer on %s is down although the store runs; PD replaces only"
+                                            + " the peers of a")
+                                    .formatted(name)
+                            + " silent store";
+            found.add(
+                    Finding.of(SOURCE, Cause.PEER_DOWN, text)
+                            .onStore(store.id())
+                            .withStep(
+                                    ("check the log of %s and its connection to the"
+                                                    + " leader's store; if the peer stays down, %s")
+                                            .formatted(name, replacement(region, down.peer())),
+                                    Replicas.downTooLong(cluster, down)));
+        }
+        return found;
+    }
+
+    private String replacement(Region region, Peer peer) {
+        String where =
+                Long.toUnsignedString(region.id()) + " " + Long.toUnsignedString(peer.storeId());
+        return MissingPeer.replacing(cluster, region, peer)
+                .map(MissingPeer::target)
+                .map(
+                        target ->
+                                "move it: pdctl operator add transfer-peer "
+                                        + where
+                                        + " "
+                                        + Long.toUnsignedString(target.id()))
+                .orElse(
+                        "remove it, so that PD adds a new one: pdctl operator add remove-peer "
+                                + where);
+    }
+
     /** Returns a finding if the rules want the leader on stores that take no leaders now. */
     List<Finding> strandedLeader(Region region) {
         LayoutJudge judge = Replicas.judge(cluster, region);

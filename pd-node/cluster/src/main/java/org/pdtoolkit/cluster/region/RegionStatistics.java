@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.operator.RepairSurvey;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -123,10 +123,14 @@ public final class RegionStatistics {
                 : cluster.query(state -> RegionQuery.of(state.cluster(), filter, reportsAreDue));
     }
 
+    public RepairSurvey repairs() {
+        return new RepairSurvey(cluster);
+    }
+
     /** Checks the regions of a span, in tasks between which heartbeats are handled. */
     public CompletableFuture<ReplicationState> replicationState(KeySpan span) {
         ReplicationScan scan = new ReplicationScan(span);
-        return inSteps(scan::checkSome).thenApply(done -> scan.result);
+        return cluster.inSteps(scan::checkSome).thenApply(done -> scan.result);
     }
 
     private static final class ReplicationScan {
@@ -161,28 +165,6 @@ public final class RegionStatistics {
         }
     }
 
-    /** Repeats a task on the "regions" thread while it returns true. */
-    private CompletableFuture<Void> inSteps(Function<Scheduling, Boolean> step) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        repeat(step, done);
-        return done;
-    }
-
-    private void repeat(Function<Scheduling, Boolean> step, CompletableFuture<Void> done) {
-        CompletableFuture<Boolean> unused =
-                cluster.query(step)
-                        .whenComplete(
-                                (more, failure) -> {
-                                    if (failure != null) {
-                                        done.completeExceptionally(failure);
-                                    } else if (more) {
-                                        repeat(step, done);
-                                    } else {
-                                        done.complete(null);
-                                    }
-                                });
-    }
-
     /**
      * Returns the given store ids, or all if the list is empty, in id order. Fails if a store does
      * not exist.
@@ -213,7 +195,7 @@ public final class RegionStatistics {
     public CompletableFuture<Void> forEachHotStore(
             HotList list, List<Long> storeIds, Consumer<HotStore> action) {
         Iterator<Long> ids = storeIds.iterator();
-        return inSteps(
+        return cluster.inSteps(
                 state -> {
                     List<Store> some = nextStores(state, ids);
                     HotPeers hot = state.cluster().hot();
@@ -301,7 +283,7 @@ public final class RegionStatistics {
                 .thenCompose(
                         ids -> {
                             Iterator<Long> left = ids.iterator();
-                            return inSteps(
+                            return cluster.inSteps(
                                     state -> {
                                         addLoads(
                                                 all,

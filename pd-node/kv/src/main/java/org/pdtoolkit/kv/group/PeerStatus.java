@@ -8,10 +8,12 @@ import java.util.Optional;
  * directions.
  *
  * @param connected whether the connection from the local member to this member is up
+ * @param stable whether that connection is old enough for a membership change to rely on it
  * @param announcedUrls the peer URLs in this member's configuration, or empty if this member has no
  *     connection to the local member
  */
-public record PeerStatus(Member member, boolean connected, Optional<List<String>> announcedUrls) {
+public record PeerStatus(
+        Member member, boolean connected, boolean stable, Optional<List<String>> announcedUrls) {
     /** Returns whether the connections in both directions are up. */
     public boolean isLinked() {
         return connected && announcedUrls.isPresent();

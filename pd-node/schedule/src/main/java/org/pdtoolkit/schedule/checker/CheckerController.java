@@ -140,6 +140,22 @@ public final class CheckerController {
     }
 
     /**
+     * Returns the first of the regions that has a repair, a split or a move to a better location
+     * ahead, also if a limit delays it. Returns null if there is none. Starts no operator.
+     */
+    public Region firstWithWork(List<Region> regions) {
+        fitCache.refresh();
+        return cluster.withProvisionalIds(
+                () -> regions.stream().filter(this::hasWork).findFirst().orElse(null));
+    }
+
+    private boolean hasWork(Region region) {
+        int requests = pending.requests();
+        return !check(region, DiagnosisListener.SILENT, false).isEmpty()
+                || pending.requests() != requests;
+    }
+
+    /**
      * Returns whether the running operator keeps the region from being repaired. That is the case
      * for a split operator whose command the store ignores.
      */

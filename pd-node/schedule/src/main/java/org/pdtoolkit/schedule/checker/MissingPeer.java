@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Reason;
@@ -68,6 +69,21 @@ public record MissingPeer(
                 : vacancies.stream()
                         .map(one -> search(cluster, region, one.rule(), one.others(), 0))
                         .toList();
+    }
+
+    /** Returns the search for a store that could take over a peer, or empty for an orphan. */
+    public static Optional<MissingPeer> replacing(Cluster cluster, Region region, Peer peer) {
+        return Replicas.fit(cluster, region).rules().stream()
+                .filter(served -> served.peers().contains(peer))
+                .findFirst()
+                .map(
+                        served ->
+                                search(
+                                        cluster,
+                                        region,
+                                        served.rule(),
+                                        served.stores(),
+                                        peer.storeId()));
     }
 
     /** Returns whether a peer must be replaced, because its store is leaving or down. */

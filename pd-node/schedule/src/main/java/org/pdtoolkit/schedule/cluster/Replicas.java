@@ -48,7 +48,14 @@ public final class Replicas {
         long millis = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME);
         return store.silentMillis(cluster.now()) >= millis
                 || (store.heartbeatAgeMillis(cluster.now()) >= millis
-                        && down.seconds() > millis / 1_000);
+                        && downTooLong(cluster, down));
+    }
+
+    /**
+     * Returns whether the region's leader has not heard the peer for {@code max-store-down-time}.
+     */
+    public static boolean downTooLong(Cluster cluster, Region.DownPeer down) {
+        return down.seconds() > cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME) / 1_000;
     }
 
     /** Returns whether the region reports the peer as down, or its store is known not to run. */
@@ -67,9 +74,9 @@ public final class Replicas {
         }
         StoreAssessment store = cluster.assess(peer.storeId());
         Region.DownPeer down = region.down(peer.id());
-        long seconds = cluster.settings().millis(Setting.MAX_STORE_DOWN_TIME) / 1_000;
+
         return store.millisUntilDown() > 0
-                && !(store.stopped() && down != null && down.seconds() > seconds);
+                && !(store.stopped() && down != null && downTooLong(cluster, down));
     }
 
     /**

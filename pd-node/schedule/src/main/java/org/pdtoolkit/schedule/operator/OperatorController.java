@@ -92,6 +92,32 @@ public final class OperatorController {
                 && admission.rejectReason(operators, false, OperatorListener.NONE) == null;
     }
 
+    /** Returns why the operator would be canceled before its first command, or null. */
+    public String firstObstacle(Operator operator) {
+        Region region = cluster.regions().get(operator.regionId());
+        Step step =
+                operator.steps().stream()
+                        .filter(one -> !one.finished(region))
+                        .findFirst()
+                        .orElse(null);
+        if (step == null) {
+            return null;
+        }
+        String stale = step.staleReason(cluster, region);
+        CancelReason against = staleCheck.cancelReason(operator, step, region, false);
+        if (stale != null || against != null) {
+            return stale != null ? stale : against.text();
+        }
+        Command.Action action = TargetCheck.command(cluster, operator, step, region);
+        if (action == null
+                || region.leader() == null
+                || Hazards.onlyPending(cluster, region, action, operator.votersMin())) {
+            return null;
+        }
+        Hazards.Hazard hazard = Hazards.of(cluster, region, action, operator.votersMin());
+        return hazard == null ? null : hazard.text();
+    }
+
     /** Returns whether {@link #offer} drops the operator because it keeps failing on its region. */
     public boolean backsOff(Operator operator) {
         return backoff.delays(operator, cluster.now());

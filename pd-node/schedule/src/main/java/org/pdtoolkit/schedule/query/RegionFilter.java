@@ -62,6 +62,7 @@ public record RegionFilter(
         return hasSize()
                 || !leaders.isEmpty()
                 || checks.contains(StateChecks.NO_LEADER)
+                || checks.contains(PlacementCheck.NAME)
                 || checks.stream().anyMatch(LISTED_CHECKS::contains);
     }
 

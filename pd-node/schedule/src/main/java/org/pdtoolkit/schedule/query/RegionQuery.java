@@ -31,8 +31,7 @@ public final class RegionQuery {
      *
      * @param regions copies that have the size and load for which they were selected
      * @param matched the regions that passed the filter
-     * @param unreported the regions that do not {@linkplain StateChecks#looksReported look
-     *     reported}
+     * @param unreported the regions without a heartbeat to this member as PD leader
      */
     public record Result(List<Region> regions, int matched, int unreported) {}
 
@@ -72,6 +71,7 @@ public final class RegionQuery {
                         cluster.settings().strings(Setting.LOCATION_LABELS),
                         reportsAreDue);
         RegionStateCounts survey = RegionStateCounts.of(cluster);
+        RegionReader snapshot = cluster.regions().snapshot();
         Predicate<Region> misplaced =
                 filter.checks().contains(PlacementCheck.NAME)
                         ? new PlacementCheck(cluster)
@@ -81,10 +81,11 @@ public final class RegionQuery {
                         .map(Condition::of)
                         .flatMap(Optional::stream)
                         .map(survey::matcher)
-                        .reduce(misplaced.or(states::fails), Predicate::or);
-        return new RegionQuery(
-                cluster.regions().snapshot(),
-                region -> filter.accepts(region) && fails.test(region));
+                        .reduce(
+                                misplaced.or(
+                                        region -> states.fails(region, snapshot.reported(region))),
+                                Predicate::or);
+        return new RegionQuery(snapshot, region -> filter.accepts(region) && fails.test(region));
     }
 
     /** Lists the first regions of a span in key order. The scan ends at the last one. */
@@ -92,7 +93,7 @@ public final class RegionQuery {
         List<Region> found = new ArrayList<>();
         for (Iterator<Region> all = regions.iterator(span);
                 found.size() < limit && all.hasNext(); ) {
-            Region region = all.next();
+            Region region = regions.published(all.next());
             if (examine(region)) {
                 Optional.of(region.frozen()).filter(wanted).ifPresent(found::add);
             }
@@ -104,7 +105,8 @@ public final class RegionQuery {
     public Result largest(KeySpan span, RegionMeasure measure, int limit) {
         RegionRanking ranking = new RegionRanking(measure::of, limit);
         Consumer<Region> rank =
-                region -> {
+                cached -> {
+                    Region region = regions.published(cached);
                     if (examine(region)) {
                         ranking.offer(region, wanted);
                     }
@@ -120,7 +122,7 @@ public final class RegionQuery {
     private boolean examine(Region region) {
         boolean passes = wanted.test(region);
         matched += passes ? 1 : 0;
-        unreported += StateChecks.looksReported(region) ? 0 : 1;
+        unreported += regions.reported(region) ? 0 : 1;
         return passes;
     }
 }

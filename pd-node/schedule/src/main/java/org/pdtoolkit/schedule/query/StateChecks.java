@@ -44,22 +44,17 @@ public final class StateChecks {
         isolation = checks.contains(ISOLATION) ? new IsolationCheck(facts, locationLabels) : null;
     }
 
-    /**
-     * Returns whether the PD leader has received a heartbeat of a region, as far as its JSON shows.
-     * A region loaded from disk has no leader, and one synced from the previous leader has no size.
-     */
-    public static boolean looksReported(Region region) {
-        return region.hasLeader() && region.sizeMib() > 0;
-    }
-
     /** Returns whether isolation is selected, but the stores have only one location. */
     public boolean lacksLocations() {
         return isolation != null && !isolation.hasLocations();
     }
 
-    /** Returns whether the region fails any selected check. */
-    public boolean fails(Region region) {
-        boolean reported = looksReported(region);
+    /**
+     * Returns whether the region fails any selected check.
+     *
+     * @param reported whether the PD leader has received a heartbeat of the region
+     */
+    public boolean fails(Region region, boolean reported) {
         if ((notReported && !reported) || (isolation != null && isolation.fails(region))) {
             return true;
         }

@@ -34,6 +34,16 @@ public interface RegionReader {
     boolean reported(Region region);
 
     /**
+     * Returns the region as clients see it. Without a heartbeat to this PD leader it has no size,
+     * as in PD, whatever an earlier term has left in the cache.
+     */
+    default Region published(Region region) {
+        return region == null || region.sizeMib() == 0 || reported(region)
+                ? region
+                : region.withFlow(region.flow().withSize(0, 0));
+    }
+
+    /**
      * Returns whether a heartbeat is routine: the region has already sent a heartbeat to the
      * current PD leader, and at most its size and load have changed.
      */

@@ -26,6 +26,7 @@ public record PeerView(String id, boolean hasLeader, List<Peer> peers) {
      * @param joining whether it is a learner that will promote itself
      * @param storedUrls the peer URLs in the list
      * @param connected whether the responding member's connection to this peer is up
+     * @param stable whether a membership change can rely on that connection; true if not reported
      * @param configuredUrls the peer URLs that the peer runs with; empty if it has no connection to
      *     the responding member
      */
@@ -37,6 +38,7 @@ public record PeerView(String id, boolean hasLeader, List<Peer> peers) {
             List<String> storedUrls,
             List<String> clientUrls,
             boolean connected,
+            boolean stable,
             List<String> configuredUrls) {
         /** Returns the name, or the id of a member that has never started. */
         public String label() {
@@ -88,6 +90,7 @@ public record PeerView(String id, boolean hasLeader, List<Peer> peers) {
                 texts(json, "peer_urls"),
                 texts(json, "client_urls"),
                 Fields.flagOrFalse(json, "connected"),
+                !Boolean.FALSE.equals(Json.field(json, "stable")),
                 texts(json, "announced_peer_urls"));
     }
 

@@ -23,7 +23,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
-import org.pdtoolkit.schedule.query.StateChecks;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
@@ -67,13 +66,6 @@ public final class RegionScan {
         } while (!from.isEmpty());
     }
 
-    /**
-     * Returns the first regions, which are enough to see whether a new PD leader has heartbeats.
-     */
-    public static List<Region> sample(PdClient client) {
-        return list(client.get("get the regions", "/pd/api/v1/regions/key?key=&limit=256").body());
-    }
-
     /** Returns the path for the first page of the regions that overlap a span. */
     public static String pagePath(KeySpan span) {
         return "/pd/api/v1/regions/key?key="
@@ -113,9 +105,11 @@ public final class RegionScan {
         return found.isEmpty() || found.get(0).id() == 0 ? null : found.get(0);
     }
 
-    /** Returns whether the PD leader has received a heartbeat of a scanned region. */
+    /**
+     * Returns whether a scanned region has a leader and a size, which only a heartbeat gives it.
+     */
     public static boolean isReported(Region region) {
-        return StateChecks.looksReported(region);
+        return region.hasLeader() && region.sizeMib() > 0;
     }
 
     /** Parses a response that is a region list or a single region. */

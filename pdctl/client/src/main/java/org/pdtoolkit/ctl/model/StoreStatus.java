@@ -179,7 +179,7 @@ public record StoreStatus(Object item) {
     }
 
     /** Returns whether this PD leader has received a heartbeat; statistics are not stored. */
-    boolean hasStatistics() {
+    public boolean hasStatistics() {
         return !Fields.text(status(), "capacity").equals("0B");
     }
 

@@ -15,6 +15,8 @@ import org.pdtoolkit.ctl.model.Metrics;
 import org.pdtoolkit.ctl.model.RegionLists;
 import org.pdtoolkit.ctl.model.RegionQueries;
 import org.pdtoolkit.ctl.model.RegionQuorum;
+import org.pdtoolkit.ctl.model.RegionRepairs;
+import org.pdtoolkit.ctl.model.RegionRepairs.State;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.text.Words;
@@ -30,6 +32,8 @@ final class RegionChecks {
     private static final String REPLICAS = "replicas";
     private static final String HOLES = "holes";
     private static final String IDS = "ids";
+
+    private static final int EXPLAINED_MAX = 15;
 
     /** The pause before a second look at a condition that a healthy cluster has for a moment. */
     private static final long RECHECK_MILLIS = 1_500;
@@ -120,15 +124,30 @@ final class RegionChecks {
             wrong.add(misplaced.get().count() + " misplaced ('pdctl region --check misplaced')");
             examples.addAll(misplaced.get().ids());
         }
-        if (wrong.isEmpty()) {
+        RegionRepairs repairs =
+                RegionRepairs.read(cluster.client(), wrong.isEmpty() ? "none" : "unhealthy");
+        if (!wrong.isEmpty()) {
+            String unchecked = repairs.unreported() == 0 ? "" : "; " + repairs.unreportedText();
+            explain(
+                    "unhealthy regions: " + String.join(", ", wrong) + unchecked,
+                    repairs,
+                    repairs.guessed() ? examples : repairs.all());
+        } else if (repairs.unreported() > 0) {
+            report.warning(
+                    REPLICAS,
+                    "not checked: " + repairs.unreportedText(),
+                    "run doctor again in a minute; to list them",
+                    commands.pdctl("region --check not-reported"));
+        } else {
             report.ok(
                     REPLICAS,
                     "no region has a missing, down or lagging peer"
+                            + (repairs.guessed()
+                                    ? ", if all have reported, which this server does not say"
+                                    : "")
                             + (misplaced.isPresent()
                                     ? ""
                                     : "; for the rules, run 'pdctl region --check misplaced'"));
-        } else {
-            explain("unhealthy regions: " + String.join(", ", wrong), examples, onDeadStores > 0);
         }
     }
 
@@ -169,8 +188,9 @@ final class RegionChecks {
         return Fields.items(cluster.get("the operators", "operators")).size();
     }
 
-    private void explain(String finding, List<Long> examples, boolean deadStores) {
+    private void explain(String finding, RegionRepairs repairs, List<Long> worstFirst) {
         Obstacles obstacles = new Obstacles();
+        List<Long> examples = worstFirst.stream().limit(EXPLAINED_MAX).toList();
         // The regions check has the advice for a lost quorum.
         for (long region : quorum.lost() > 0 ? List.<Long>of() : examples) {
             obstacles.addAll(
@@ -180,8 +200,16 @@ final class RegionChecks {
         }
         int live = stores.in(StoreLiveness.State.LIVE).size();
         if (!obstacles.isEmpty()) {
-            obstacles.warn(report, REPLICAS, finding + "; PD cannot repair them", commands);
-        } else if (deadStores) {
+            obstacles.warn(
+                    report,
+                    REPLICAS,
+                    finding
+                            + "; PD cannot repair "
+                            + (repairs.in(State.BLOCKED).size() < repairs.all().size()
+                                    ? "some of them"
+                                    : "them"),
+                    commands);
+        } else if (quorum.lost() + quorum.degraded() > 0) {
             report.warning(REPLICAS, finding, "deal with the dead stores first");
         } else if (live < cluster.maxReplicas()) {
             report.warning(
@@ -192,12 +220,35 @@ final class RegionChecks {
                             + ", with "
                             + Words.count(live, "live store"),
                     "add stores, or lower max-replicas");
-        } else {
+        } else if (repairs.guessed()) {
+            report.warning(
+                    REPLICAS,
+                    finding + "; this server does not say whether it repairs them",
+                    "wait, and see what remains",
+                    commands.pdctl("wait idle"));
+        } else if (examples.isEmpty()) {
             report.warning(
                     REPLICAS,
                     finding,
-                    "PD is repairing them; to wait for the end",
+                    "PD does not replace a peer that lags; check the load and the"
+                            + " network of its store",
+                    commands.pdctl("region --check pending-peer"));
+        } else if (repairs.in(State.BLOCKED).isEmpty() && repairs.in(State.WAITING).isEmpty()) {
+            String which = repairs.complete() ? "them" : "the first " + worstFirst.size();
+            report.warning(
+                    REPLICAS,
+                    finding,
+                    "PD is repairing " + which + "; to wait for the end",
                     commands.pdctl("wait idle"));
+        } else {
+            report.warning(
+                    REPLICAS,
+                    finding
+                            + "; PD has no repair for "
+                            + (repairs.in(State.BLOCKED).size() + repairs.in(State.WAITING).size())
+                            + " of them now",
+                    "see why",
+                    commands.pdctl("explain region " + Long.toUnsignedString(examples.get(0))));
         }
     }
 

@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.model.Explanation;
 import org.pdtoolkit.ctl.model.Explanation.Finding;
 import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.RegionQuorum;
+import org.pdtoolkit.ctl.model.RegionRepairs;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.UnregisteredStores;
@@ -36,17 +37,30 @@ final class SchedulingWaits {
     private String diagnosis = "";
     private long diagnosedAt;
     private long leftBefore = -1;
+    private boolean guessed;
 
     static CommandNode idleNode() {
         return WaitCommand.limited(
                         "idle",
                         "Waits until no operator runs and no region needs repair.",
-                        call -> WaitCommand.await(call, new SchedulingWaits()::whyNotIdle),
+                        SchedulingWaits::idle,
                         "pdctl wait idle --wait 1h")
                 .about(
-                        "A region needs repair if it has no quorum, or a peer that is"
-                                + " missing, down, surplus or on an Offline store. If PD cannot"
-                                + " repair it, the command prints why and keeps waiting.");
+                        "A region needs repair if it has no quorum, breaks a placement"
+                                + " rule, has a peer that is down, surplus or on an Offline"
+                                + " store, or awaits a split or a move to a better location."
+                                + " Every region must have reported to this PD leader. If PD"
+                                + " cannot repair a region, the command prints why and keeps"
+                                + " waiting.",
+                        "Balancing is no repair; see 'wait balanced'.");
+    }
+
+    private static void idle(Invocation call) {
+        SchedulingWaits waits = new SchedulingWaits();
+        WaitCommand.await(call, waits::whyNotIdle);
+        if (waits.guessed) {
+            call.note(RegionRepairs.GUESSED);
+        }
     }
 
     static CommandNode storeNode() {
@@ -84,7 +98,10 @@ final class SchedulingWaits {
         }
         String state = store.state();
         if (state.equals(wanted)) {
-            return "";
+            // A new PD leader calls a store Up before it has heard from it.
+            return state.equals("Up") && !store.hasStatistics()
+                    ? "store " + id + " has sent no heartbeat to this PD leader yet"
+                    : "";
         }
         String head = "store " + id + " is " + state;
         return state.equals("Offline") && wanted.equals("Tombstone")
@@ -184,67 +201,85 @@ final class SchedulingWaits {
                 return stop.reason();
             }
         }
-        String repair = pendingRepair(client, quorum, stops);
-        return repair.isEmpty() && !stops.isEmpty()
-                ? cached("misplaced", () -> misplaced(client, stops))
-                : repair;
-    }
-
-    /** Describes the first kind of repair that is due although no operator runs. */
-    private String pendingRepair(PdClient client, RegionQuorum quorum, List<Finding> stops) {
         for (StoreStatus store : quorum.stores().stores().values()) {
             if (store.isOffline() && store.regionCount() > 0) {
                 String head = store.name() + " is Offline";
                 return cached(head, () -> head + drain(client, store));
             }
         }
-        for (String kind : List.of("miss-peer", "down-peer", "extra-peer")) {
-            Object page = Json.parse(get(client, "regions/check/" + kind));
-            long count = Fields.unsigned(page, "count");
-            if (count > 0) {
-                String head = have(count) + (kind.startsWith("e") ? " an " : " a ") + kind;
-                return cached(
-                        head, () -> head + describe(stops.isEmpty() ? why(client, page) : stops));
-            }
-        }
-        return quorum.degraded() == 0
-                ? ""
+        String repair = cached("repairs", () -> pendingRepair(client, stops));
+        return !repair.isEmpty() || quorum.degraded() == 0
+                ? repair
                 : have(quorum.degraded())
                         + " a peer on a store that sends no heartbeats"
                         + describe(stops);
     }
 
-    /** Returns why the first region of a list is not repaired. */
-    private static List<Finding> why(PdClient client, Object page) {
-        List<?> regions = Fields.listOrEmpty(page, "regions");
-        if (regions.isEmpty()) {
-            return List.of();
+    /** Describes the repairs that are due although no operator runs. */
+    private String pendingRepair(PdClient client, List<Finding> stops) {
+        RegionRepairs repairs = RegionRepairs.read(client, "all");
+        guessed = repairs.guessed();
+        List<Long> due = repairs.all();
+        if (!due.isEmpty()) {
+            return (repairs.complete() ? "" : "at least ")
+                    + Words.count(due.size(), "region")
+                    + (due.size() == 1 ? " needs" : " need")
+                    + " repair"
+                    + describe(
+                            stops.isEmpty()
+                                    ? why(client, Long.toUnsignedString(due.get(0)))
+                                    : stops);
         }
-        List<Finding> causes =
-                Explanation.read(client, "region", Json.text(regions.get(0), "id"))
-                        .findings()
-                        .stream()
-                        .filter(one -> one.blocking() || one.cause().equals("store-silent"))
-                        .toList();
-        return causes.isEmpty() ? pausedRepair(client) : causes;
+        if (repairs.unreported() > 0) {
+            return repairs.unreportedText();
+        }
+        return guessed
+                ? inLists(client, stops)
+                : repairs.holes() ? "no region covers some keys" : "";
     }
 
-    /**
-     * Checks for peers in the wrong role or on the wrong store. PD matches every region against its
-     * rules for this, so the check runs only while no operator could reveal such peers.
-     */
-    private static String misplaced(PdClient client, List<Finding> stops) {
+    /** Looks for repairs in the lists of pd-server and of earlier releases. */
+    private static String inLists(PdClient client, List<Finding> stops) {
+        for (String kind : List.of("miss-peer", "down-peer", "extra-peer")) {
+            Object page = Json.parse(get(client, "regions/check/" + kind));
+            long count = Fields.unsigned(page, "count");
+            if (count > 0) {
+                List<?> regions = Fields.listOrEmpty(page, "regions");
+                return have(count)
+                        + (kind.startsWith("e") ? " an " : " a ")
+                        + kind
+                        + describe(
+                                stops.isEmpty() && !regions.isEmpty()
+                                        ? why(client, Json.text(regions.get(0), "id"))
+                                        : stops);
+            }
+        }
         return "REPLICATED".equals(Json.parse(get(client, "regions/replicated?startKey=&endKey=")))
                 ? ""
                 : "some regions do not satisfy their placement rules" + describe(stops);
     }
 
+    /** Returns why a region is not repaired now. */
+    private static List<Finding> why(PdClient client, String region) {
+        List<Finding> causes =
+                Explanation.read(client, "region", region).findings().stream()
+                        .filter(
+                                one ->
+                                        one.blocking()
+                                                || one.cause().matches("store-silent|peer-down"))
+                        .toList();
+        return causes.isEmpty() ? pausedRepair(client) : causes;
+    }
+
     /**
      * Returns the result of a diagnosis, which is repeated only after {@link #REFRESH} or for
-     * another subject. This limits both the load on PD and the number of progress lines.
+     * another subject. This limits both the load on PD and the number of progress lines. An
+     * all-clear is never reused.
      */
     private String cached(String newSubject, Supplier<String> diagnose) {
-        if (!newSubject.equals(subject) || System.nanoTime() - diagnosedAt > REFRESH.toNanos()) {
+        if (diagnosis.isEmpty()
+                || !newSubject.equals(subject)
+                || System.nanoTime() - diagnosedAt > REFRESH.toNanos()) {
             diagnosis = diagnose.get();
             subject = newSubject;
             diagnosedAt = System.nanoTime();

@@ -54,7 +54,9 @@ public final class WaitCommand {
                                 .about(
                                         "With --caught-up, pdctl connects to each"
                                                 + " member and checks that it has applied the log"
-                                                + " and loaded the regions."))
+                                                + ", has loaded the regions, and has"
+                                                + " been connected to every voter long"
+                                                + " enough for a membership change."))
                 .with(
                         limited(
                                         "leader",
@@ -151,9 +153,18 @@ public final class WaitCommand {
     /** Calls the member's readiness probe, which makes a linearizable read on that member. */
     private static String whyBehind(PdClient client, Members.Member member) {
         try {
-            new PdClient(client.connection().withEndpoints(member.endpoints()))
-                    .getLocal("check " + member.name(), "/pd/api/v2/ready");
-            return "";
+            PdClient own = new PdClient(client.connection().withEndpoints(member.endpoints()));
+            own.getLocal("check " + member.name(), "/pd/api/v2/ready");
+            return PeerView.read(own).map(PeerView::peers).orElse(List.of()).stream()
+                    .filter(peer -> !peer.stable() && !peer.learner())
+                    .map(
+                            peer ->
+                                    member.name()
+                                            + " has not been connected to "
+                                            + peer.label()
+                                            + " for 5 s yet")
+                    .findFirst()
+                    .orElse("");
         } catch (CtlException e) {
             if (e.exit() == ExitCode.INTERRUPTED || e.exit() == ExitCode.PERMISSION) {
                 throw e;

@@ -16,6 +16,7 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Reason;
+import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 
@@ -99,14 +100,19 @@ final class MemberRemoval {
                 call.client().delete(what, path);
                 return;
             } catch (CtlException e) {
-                if (!call.flag(IF_EXISTS)
-                        || !e.is(Reason.UNHEALTHY_CLUSTER)
-                        || System.nanoTime() - start > SETTLE_NANOS) {
+                if (!e.is(Reason.UNHEALTHY_CLUSTER)
+                        || System.nanoTime() - start > SETTLE_NANOS
+                        || !(call.flag(IF_EXISTS) || allHealthy(call))) {
                     throw e;
                 }
             }
             call.client().pause(500);
         }
+    }
+
+    private static boolean allHealthy(Invocation call) {
+        return Cancellation.orElse(
+                () -> ClusterHealth.read(call.client()).unhealthy().isEmpty(), false);
     }
 
     /** Waits while TiDB may know no other running voter. A failed check delays nothing. */

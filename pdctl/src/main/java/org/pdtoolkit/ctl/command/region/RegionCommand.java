@@ -398,7 +398,7 @@ public final class RegionCommand {
                 noteIfCut(call, Json.parse(body));
             }
             if (call.isForPeople() || call.settings().format() == Format.TABLE) {
-                HealthNotes.afterChecks(call, Set.of(problem));
+                HealthNotes.afterChecks(call, Set.of(problem), false);
             }
         }
     }

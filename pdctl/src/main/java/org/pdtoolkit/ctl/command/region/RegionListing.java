@@ -148,9 +148,10 @@ final class RegionListing {
                         : RegionView.of(call, null);
         long shown = Math.min(limit, sorter.offered());
         new RegionPrinter(call, view).print(shown, sorter.finish());
-        if (unreported > 0 && filters.needsHeartbeats()) {
+        boolean incomplete = unreported > 0 && filters.needsHeartbeats();
+        if (incomplete) {
             call.note(
-                    "the PD leader has no heartbeat yet of "
+                    "the list may be incomplete: the PD leader has no heartbeat yet of "
                             + Words.count(unreported, "region")
                             + "; '--check not-reported' lists them");
         }
@@ -167,7 +168,7 @@ final class RegionListing {
                                             ? "; " + more + " with a higher --limit"
                                             : ""));
         }
-        HealthNotes.afterChecks(call, filters.checks());
+        HealthNotes.afterChecks(call, filters.checks(), incomplete);
         if (sorter.offered() > shown && filters.checks().isEmpty()) {
             // The worst regions may be among those that the limit hides.
             HealthNotes.afterSummary(call);
@@ -359,6 +360,7 @@ final class RegionListing {
         return filters.checks().isEmpty()
                 || failed.contains(region.id())
                 || misplaced.test(region)
-                || (stateChecks != null && stateChecks.fails(region));
+                || (stateChecks != null
+                        && stateChecks.fails(region, RegionScan.isReported(region)));
     }
 }

@@ -188,9 +188,27 @@ public final class OperatorCommand {
         Json.list(report, "warnings")
                 .forEach(warning -> call.session().console().note("warning: " + warning));
         Object region = body.getOrDefault("region_id", body.get("source_region_id"));
-        if (call.isForPeople() && region != null) {
+        // A scatter may need no operator, and the latest one is then an earlier one.
+        if (!call.isDryRun()
+                && !body.get("name").equals("scatter-region")
+                && isCanceled(call, region)) {
+            call.session()
+                    .console()
+                    .note(
+                            "warning: PD has canceled the operator at once, and nothing"
+                                    + " has changed; see 'pdctl explain region "
+                                    + region
+                                    + "'");
+        } else if (call.isForPeople()) {
             call.note("follow it with 'pdctl operator check " + region + "'");
         }
+    }
+
+    private static boolean isCanceled(Invocation call, Object region) {
+        Object latest =
+                Cancellation.orElse(
+                        () -> call.client().json("get the operator", OPERATORS + "/" + region), "");
+        return OperatorText.rows(latest).stream().anyMatch(row -> row.get(2).startsWith("cancel"));
     }
 
     private static Json.Num id(String text, String field) {

@@ -58,6 +58,7 @@ public final class PeerEndpoints implements HttpEndpoints {
         json.put("peer_urls", peer.member().peerUrls());
         json.put("client_urls", peer.member().clientUrls());
         json.put("connected", peer.connected());
+        json.put("stable", peer.stable());
         json.put("announced_peer_urls", peer.announcedUrls().orElse(List.of()));
         return json;
     }

@@ -1,8 +1,14 @@
 package org.pdtoolkit.pdapi.http.region;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.cluster.operator.RepairState;
+import org.pdtoolkit.cluster.operator.RepairSurvey;
+import org.pdtoolkit.cluster.operator.RepairSurvey.Scope;
 import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -15,10 +21,12 @@ import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.schedule.cluster.RegionStateCounts.Condition;
 import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.wire.ApiException;
+import org.pdtoolkit.wire.RequestErrors;
 
 /**
  * Endpoints that list regions by condition, such as a missing peer, a down peer or an unusual size,
- * and that show whether a key range is replicated.
+ * and that show whether a key range is replicated and which repairs are due.
  */
 public final class RegionCheckEndpoints implements HttpEndpoints {
     private final PdCluster bootstrap;
@@ -46,7 +54,41 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
                     "/regions/check/" + condition.text(),
                     (call, variables) -> list(condition));
         }
-        routes.add("GET", "/regions/replicated", this::replicated);
+        routes.add("GET", "/regions/replicated", this::replicated)
+                .add("GET", "/regions/repairs", this::repairs);
+    }
+
+    private CompletionStage<HttpReply> repairs(HttpCall call, List<String> variables) {
+        String word = Query.first(call, "examine");
+        Scope scope =
+                switch (word) {
+                    case "none" -> Scope.NONE;
+                    case "", "unhealthy" -> Scope.UNHEALTHY;
+                    case "all" -> Scope.ALL;
+                    default ->
+                            throw new ApiException(
+                                    RequestErrors.REGION_QUERY,
+                                    "examine",
+                                    word,
+                                    "none, unhealthy or all");
+                };
+        return statistics
+                .repairs()
+                .run(scope, readers::submit)
+                .thenApply(RegionCheckEndpoints::reply);
+    }
+
+    private static HttpReply reply(RepairSurvey.Result result) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("unreported", (long) result.unreported());
+        json.put("holes", result.holes());
+        json.put("complete", result.complete());
+        for (RepairState state : RepairState.values()) {
+            json.put(
+                    state.name().toLowerCase(Locale.ROOT),
+                    result.repairs().getOrDefault(state, List.of()));
+        }
+        return HttpResponses.tree(200, json);
     }
 
     private CompletionStage<HttpReply> list(Condition condition) {
@@ -58,6 +100,7 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
                                         () ->
                                                 RegionListPublisher.reply(
                                                         survey.regions(condition),
+                                                        region -> region,
                                                         readers.executor())));
     }
 

@@ -109,14 +109,15 @@ public final class RegionEndpoints implements HttpEndpoints {
     }
 
     private HttpReply listReply(List<Region> regions) {
-        return RegionListPublisher.reply(regions, readers.executor());
+        return RegionListPublisher.reply(regions, cluster.regions()::published, readers.executor());
     }
 
-    private static HttpReply regionReply(Region region) {
+    private HttpReply regionReply(Region region) {
         return HttpReply.of(
                 200,
                 "application/octet-stream",
-                GoJson.compact(json -> RegionJson.write(json, region)));
+                GoJson.compact(
+                        json -> RegionJson.write(json, cluster.regions().published(region))));
     }
 
     private static Region requireFound(Region region, Object asked) {
@@ -131,7 +132,7 @@ public final class RegionEndpoints implements HttpEndpoints {
      * query on any other status. PD's HTTP client always names its caller; scripts, pdctl and
      * pd-ctl keep the 404.
      */
-    private static HttpReply lookupReply(HttpCall call, Region region, Object asked) {
+    private HttpReply lookupReply(HttpCall call, Region region, Object asked) {
         boolean wantsError = call.field("X-Caller-ID").orElse("").matches("|pd-?ctl.*");
         return regionReply(wantsError ? requireFound(region, asked) : region);
     }

@@ -6,6 +6,7 @@ import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.schedule.query.RegionQuery;
@@ -28,10 +29,12 @@ final class RegionListPublisher {
      * Returns a response that streams the given regions.
      *
      * @param regions the regions; a null element is written as an empty placeholder
+     * @param published see {@link RegionReader#published}
      * @param writers the executor that serializes the chunks
      */
-    static HttpReply reply(List<Region> regions, Executor writers) {
-        return reply(regions.size(), regions.iterator(), writers);
+    static HttpReply reply(
+            List<Region> regions, UnaryOperator<Region> published, Executor writers) {
+        return reply("\"count\":" + regions.size(), regions.iterator(), published, writers);
     }
 
     /** Returns a response that streams the result of a query. */
@@ -39,12 +42,16 @@ final class RegionListPublisher {
         String counts =
                 "\"count\":%s,\"matched\":%s,\"unreported\":%s"
                         .formatted(result.regions().size(), result.matched(), result.unreported());
-        return reply(counts, result.regions().iterator(), writers);
+        return reply(counts, result.regions().iterator(), region -> region, writers);
     }
 
     /** Returns a response with all regions of a span, in key order. */
     static HttpReply all(RegionReader regions, KeySpan span, Executor writers) {
-        return reply(regions.count(span), regions.iterator(span), writers);
+        return reply(
+                "\"count\":" + regions.count(span),
+                regions.iterator(span),
+                regions::published,
+                writers);
     }
 
     /** Returns a response with the totals of the regions in a span, by key prefix. */
@@ -72,13 +79,19 @@ final class RegionListPublisher {
         json.writeEndObject();
     }
 
-    private static HttpReply reply(int count, Iterator<Region> regions, Executor writers) {
-        return reply("\"count\":" + count, regions, writers);
-    }
-
-    private static HttpReply reply(String counts, Iterator<Region> regions, Executor writers) {
+    private static HttpReply reply(
+            String counts,
+            Iterator<Region> regions,
+            UnaryOperator<Region> published,
+            Executor writers) {
         String head = "{" + counts + ",\"regions\":[";
         return HttpReply.streamed(
-                200, FIELDS, new JsonListPublisher<>(head, regions, RegionJson::write, writers));
+                200,
+                FIELDS,
+                new JsonListPublisher<>(
+                        head,
+                        regions,
+                        (json, region) -> RegionJson.write(json, published.apply(region)),
+                        writers));
     }
 }
