@@ -34,7 +34,7 @@ set_heat_interval() {
 # Replaces an address in store with the number of that store.
 resolve_store_address() {
     local i address
-    for ((i = 1; i <= stores; i++)); do
+    for ((i = 1; i <= stores + tiflash; i++)); do
         address=simulated-store-$i:20160
         [[ -z $tikv ]] || address=127.0.0.1:$(tikv_port "$i")
         [[ $store != "$address" ]] || store=$i
@@ -48,8 +48,8 @@ control_store() {
     find_pid stores
     [[ -n $pid || -n $tikv ]] ||
         fail 1 "playground: no stores are running in $dir; start them with --stores N or --tikv PATH"
-    if [[ $store == *:* ]] || ((store < 1 || store > stores)); then
-        fail 2 "playground: there is no store $store; the stores of $dir are 1 to $stores"
+    if [[ $store == *:* ]] || ((store < 1 || store > stores + tiflash)); then
+        fail 2 "playground: there is no store $store; the stores of $dir are 1 to $((stores + tiflash))"
     fi
     local watch
     watch="'$(command_path pdctl) -u http://127.0.0.1:$base_port watch 2 store' shows"

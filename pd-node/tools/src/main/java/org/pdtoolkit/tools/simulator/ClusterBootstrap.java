@@ -37,6 +37,8 @@ final class ClusterBootstrap {
      * @param emptyStores how many stores start without regions; these are the highest-numbered ones
      * @param leadersOnFirst whether store 1 initially leads every region
      * @param slowStore the one-based number of the store that reports itself as slow; 0 for none
+     * @param tiflash the number of TiFlash stores, which are numbered after the TiKV stores
+     * @param tiflashStartSeconds the time from a TiFlash store's start until it takes queries
      */
     record Plan(
             int stores,
@@ -48,12 +50,16 @@ final class ClusterBootstrap {
             int emptyStores,
             boolean leadersOnFirst,
             int slowStore,
-            KeyFormat keys) {}
+            KeyFormat keys,
+            int tiflash,
+            int tiflashStartSeconds) {}
 
     private final PdSession pd;
     private final Plan plan;
+    private final SimTiflash tiflash;
 
-    ClusterBootstrap(PdSession pd, Plan plan) {
+    ClusterBootstrap(PdSession pd, Plan plan, SimTiflash tiflash) {
+        this.tiflash = tiflash;
         this.pd = pd;
         this.plan = plan;
     }
@@ -77,8 +83,21 @@ final class ClusterBootstrap {
         } else {
             bootstrap(world);
         }
+        addTiflash(world);
         for (SimStore store : world.stores()) {
             store.slow = store.number == plan.slowStore();
+        }
+    }
+
+    /** Adds the TiFlash stores that the cluster lacks, and then the rule for their replicas. */
+    private void addTiflash(SimCluster world) {
+        long present = world.stores().stream().filter(store -> store.tiflash).count();
+        int highest = world.stores().stream().mapToInt(store -> store.number).max().orElse(0);
+        for (int i = 1; i <= plan.tiflash() - present; i++) {
+            join(world, meta(allocateIds(1), highest + i, true));
+        }
+        if (present < plan.tiflash()) {
+            tiflash.setReplicas(pd.urls(), plan.keys(), plan.tiflash());
         }
     }
 
@@ -116,22 +135,36 @@ final class ClusterBootstrap {
         return first;
     }
 
-    private Map<String, String> labels(int number) {
+    private Store meta(long id, int number, boolean isTiflash) {
         Map<String, String> labels = new LinkedHashMap<>();
         if (plan.zones() > 0) {
             labels.put("zone", "z" + ((number - 1) % plan.zones() + 1));
         }
-        return labels;
+        if (!isTiflash) {
+            return SimStore.meta(id, number, labels);
+        }
+
+        return SimStore.meta(id, number, labels).toBuilder()
+                .addLabels(SimTiflash.LABEL)
+                .setStatusAddress(tiflash.statusAddress(number))
+                .build();
     }
 
-    private Store meta(long id, int number) {
-        return SimStore.meta(id, number, labels(number));
+    private static boolean isTiflash(Store store) {
+        return store.getLabelsList().contains(SimTiflash.LABEL);
     }
 
     private void join(SimCluster world, Store store) {
         int number = SimStore.number(store);
         requireAccepted(number, pd.callWithRetry(calls -> register(calls, store)));
-        world.add(new SimStore(store.getId(), number, plan.capacityMib()));
+        SimStore joined = new SimStore(store.getId(), number, plan.capacityMib());
+        if (isTiflash(store)) {
+            joined.tiflash = true;
+            joined.startMillis = plan.tiflashStartSeconds() * 1_000L;
+            joined.queriesFrom = PdSession.millis() + joined.startMillis;
+            tiflash.serve(joined);
+        }
+        world.add(joined);
     }
 
     private ResponseHeader register(PDGrpc.PDBlockingStub calls, Store store) {
@@ -154,9 +187,9 @@ final class ClusterBootstrap {
      */
     String restart(SimCluster world, SimStore store) {
         PDGrpc.PDBlockingStub calls = pd.blockingStub(PdSession.CALL_SECONDS);
-        ResponseHeader answer = register(calls, meta(store.id, store.number));
+        ResponseHeader answer = register(calls, meta(store.id, store.number, store.tiflash));
         if (answer.getError().getType() == ErrorType.STORE_TOMBSTONE) {
-            join(world, meta(allocateIds(1), store.number));
+            join(world, meta(allocateIds(1), store.number, store.tiflash));
             store.removed = true;
             return "is a tombstone; a new, empty store replaces it";
         }
@@ -171,7 +204,7 @@ final class ClusterBootstrap {
         List<SimRegion> regions = layOut(firstStore, replicas);
         Region first = regions.get(0).meta();
         // Both requests have the same start time, or PD would see a restart.
-        Store store = meta(firstStore, 1);
+        Store store = meta(firstStore, 1, false);
         BootstrapResponse answer =
                 pd.callWithRetry(
                         calls ->
@@ -191,7 +224,7 @@ final class ClusterBootstrap {
         }
         join(world, store);
         for (int i = 1; i < plan.stores(); i++) {
-            join(world, meta(firstStore + i, i + 1));
+            join(world, meta(firstStore + i, i + 1, false));
         }
         regions.forEach(world::add);
     }
@@ -273,12 +306,13 @@ final class ClusterBootstrap {
         }
         int highest = 0;
         for (Store store : known) {
-            join(world, meta(store.getId(), SimStore.number(store)));
+            join(world, meta(store.getId(), SimStore.number(store), isTiflash(store)));
             highest = Math.max(highest, SimStore.number(store));
         }
-        while (highest < plan.stores()) {
+        long tiflashStores = known.stream().filter(ClusterBootstrap::isTiflash).count();
+        while (highest < plan.stores() + tiflashStores) {
             highest++;
-            join(world, meta(allocateIds(1), highest));
+            join(world, meta(allocateIds(1), highest, false));
         }
         scan(world);
     }

@@ -46,7 +46,7 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
     static final int CALL_SECONDS = 3;
 
     /** The timeout for the calls that the simulation cannot start without, such as Bootstrap. */
-    private static final int BOOTSTRAP_SECONDS = 30;
+    static final int BOOTSTRAP_SECONDS = 30;
 
     private static final long RETRY_MILLIS = 100;
 
@@ -107,6 +107,11 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
 
     boolean connected() {
         return leader != null;
+    }
+
+    /** Returns the client URLs of the members. */
+    List<String> urls() {
+        return urls;
     }
 
     RequestHeader header() {

@@ -229,7 +229,6 @@ final class SimCluster {
      */
     void restart(SimStore store, long now) {
         boolean down = isDown(store, now);
-        store.restart();
         double caughtUpAt = now + STARTUP_MILLIS;
         for (SimRegion region : regions.values()) {
             Peer peer = region.peerOnStore(store.id);
@@ -242,7 +241,7 @@ final class SimCluster {
                 }
             }
         }
-        store.busyUntil = (long) caughtUpAt;
+        store.restart(now, (long) caughtUpAt);
     }
 
     /** Returns whether leaders report the store's peers as down. */

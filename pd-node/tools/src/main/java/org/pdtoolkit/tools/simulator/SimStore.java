@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 
-/** A simulated store. Used only on the simulator thread. */
+/** A simulated store. Other threads may call only {@link #alive} and {@link #takesQueries}. */
 final class SimStore {
     /**
      * The address prefix that identifies simulated stores, which must never share a cluster with
@@ -29,7 +29,16 @@ final class SimStore {
     final long capacityMib;
 
     /** The time at which the store stopped, or {@link #ALIVE} while it runs. */
-    long stoppedAt = ALIVE;
+    volatile long stoppedAt = ALIVE;
+
+    /** True for a TiFlash store, which PD gives only learners. */
+    boolean tiflash;
+
+    /** The time that the store needs from its start until it takes queries; 0 for TiKV. */
+    long startMillis;
+
+    /** The time from which the running store takes queries. */
+    volatile long queriesFrom = Long.MIN_VALUE;
 
     /** The time at which the store last stopped, which a restart keeps. */
     long lastStop;
@@ -100,7 +109,12 @@ final class SimStore {
         }
     }
 
-    void restart() {
+    /** Starts the store, whose peers have caught up at {@code caughtUpAt}. */
+    void restart(long now, long caughtUpAt) {
+        busyUntil = caughtUpAt;
+        if (tiflash) {
+            queriesFrom = Math.max(now + startMillis, caughtUpAt);
+        }
         stoppedAt = ALIVE;
         startSeconds = System.currentTimeMillis() / 1_000;
         safePoint = 0;
@@ -128,6 +142,11 @@ final class SimStore {
         return stoppedAt == ALIVE;
     }
 
+    /** Returns whether the store takes queries. TiFlash sends heartbeats long before it does. */
+    boolean takesQueries(long now) {
+        return alive() && now >= queriesFrom;
+    }
+
     static boolean simulated(Store store) {
         return store.getAddress().startsWith(ADDRESS);
     }
@@ -138,7 +157,7 @@ final class SimStore {
         return Integer.parseInt(address.substring(ADDRESS.length(), address.indexOf(':')));
     }
 
-    /** The store's metadata. It has no status address, because it runs no status server. */
+    /** The metadata of a TiKV store. It has no status address, because it runs no status server. */
     static Store meta(long id, int number, Map<String, String> labels) {
         Store.Builder store =
                 Store.newBuilder()

@@ -66,6 +66,7 @@ public final class StoreSimulator implements AutoCloseable {
     private final PdSession pd;
     private final SimCluster cluster;
     private final HotSpots hotSpots;
+    private final SimTiflash tiflash;
     private volatile Future<?> ticks;
 
     /**
@@ -96,6 +97,7 @@ public final class StoreSimulator implements AutoCloseable {
                         thread::execute);
         cluster = new SimCluster(options.load(), pd);
         hotSpots = new HotSpots(plan.keys() == KeyFormat.TIDB);
+        tiflash = new SimTiflash(tls);
         pd.serve(cluster);
         if (untilQuiet == 0) {
             pd.onErrorResponse(out::println);
@@ -125,7 +127,9 @@ public final class StoreSimulator implements AutoCloseable {
                         0,
                         false,
                         0,
-                        KeyFormat.DECIMAL);
+                        KeyFormat.DECIMAL,
+                        0,
+                        0);
         Options options = new Options(plan, new SimCluster.Load(96, 1), 10, null, 0);
         StoreSimulator simulator = new StoreSimulator(urls, tls, options, out);
         simulator.cluster.onNewId(ids);
@@ -275,7 +279,7 @@ public final class StoreSimulator implements AutoCloseable {
             cluster.stores().forEach(store -> cluster.reconnected(store, now));
             return;
         }
-        ClusterBootstrap first = new ClusterBootstrap(pd, plan);
+        ClusterBootstrap first = new ClusterBootstrap(pd, plan, tiflash);
         first.populate(cluster);
         cluster.regions().forEach(cluster::announceIds);
         bootstrap = first;
@@ -358,5 +362,6 @@ public final class StoreSimulator implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         pd.close();
+        tiflash.close();
     }
 }

@@ -61,8 +61,25 @@ public final class StoresCommand implements Runnable {
     @Option(
             names = "--stores",
             defaultValue = "3",
-            description = "Number of stores (default: ${DEFAULT-VALUE}).")
+            description = "Number of TiKV stores (default: ${DEFAULT-VALUE}).")
     private int stores;
+
+    @Option(
+            names = "--tiflash",
+            paramLabel = "N",
+            description =
+                    "Number of additional TiFlash stores. They hold up to two learners of each"
+                            + " region, or with --workload tidb of the rows of shop.orders.")
+    private int tiflash;
+
+    @Option(
+            names = "--tiflash-start",
+            paramLabel = "SECONDS",
+            defaultValue = "" + SimTiflash.START_SECONDS,
+            description =
+                    "Time from the start of a TiFlash store until its status page says Running"
+                            + " (default: ${DEFAULT-VALUE}).")
+    private int tiflashStartSeconds;
 
     @Option(
             names = "--regions",
@@ -213,8 +230,13 @@ public final class StoresCommand implements Runnable {
                 : "internal error, please report it: " + failure;
     }
 
-    @Override
-    public void run() {
+    private void checkOptions() {
+        check(
+                tiflash >= 0 && tiflash <= 100,
+                "invalid --tiflash " + tiflash + ": expected 0 to 100");
+        check(
+                tiflashStartSeconds >= 0,
+                "invalid --tiflash-start " + tiflashStartSeconds + ": expected at least 0");
         check(
                 stores >= 1 && stores <= 1_000,
                 "invalid --stores " + stores + ": expected 1 to 1000");
@@ -244,6 +266,11 @@ public final class StoresCommand implements Runnable {
         check(
                 !leadersOnFirst || stores - empty >= 2,
                 "--leaders-on-first requires at least two stores that start with regions");
+    }
+
+    @Override
+    public void run() {
+        checkOptions();
         ClusterBootstrap.Plan plan =
                 new ClusterBootstrap.Plan(
                         stores,
@@ -255,7 +282,9 @@ public final class StoresCommand implements Runnable {
                         empty,
                         leadersOnFirst,
                         slow,
-                        workload.equals("tidb") ? KeyFormat.TIDB : KeyFormat.DECIMAL);
+                        workload.equals("tidb") ? KeyFormat.TIDB : KeyFormat.DECIMAL,
+                        tiflash,
+                        tiflashStartSeconds);
         SimCluster.Load load =
                 new SimCluster.Load(splitMib, writeMib, regionHeartbeatSeconds, downAfterSeconds);
         StoreSimulator.Options options =
