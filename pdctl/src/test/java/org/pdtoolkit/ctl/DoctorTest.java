@@ -64,6 +64,7 @@ class DoctorTest {
                 "{'regions':0,'unavailable_regions':0,'unreported_regions':0,'holes':0,"
                         + "'levels':[]}");
         responses.put("regions/range-holes", "null");
+        responses.put("regions/key?key=&limit=256", "{'regions':[]}");
         for (String list :
                 List.of(
                         "check/miss-peer",
@@ -315,6 +316,40 @@ class DoctorTest {
         assertEquals(found == null ? "" : found, problems(cli), cli.out());
         assertTrue(cli.out().contains(phrase), cli.out());
         assertEquals(fault.equals("store silent"), cli.out().contains("store delete"), cli.out());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            down-peer    | queued  | 0 | PD is repairing them
+            down-peer    | running | 0 | PD is repairing them
+            down-peer    | waiting | 0 | PD has no repair for 1 of them now
+            down-peer    | blocked | 0 | PD has no repair for 1 of them now
+            down-peer    | unknown | 0 | does not say whether it repairs them
+            pending-peer | none    | 0 | does not replace a peer that lags
+            learner-peer | none    | 3 | not checked: the PD leader has no heartbeat yet of 3
+            """)
+    void promisesOnlyTheRepairsThatTheServerNames(
+            String list, String state, int unreported, String phrase) {
+        responses.put("regions/check/" + list, "{'count':1,'regions':[{'id':5}]}");
+        String repairs =
+                ("{'unreported':"
+                                + unreported
+                                + ",'holes':false,'complete':true,"
+                                + "'blocked':[],'waiting':[],'queued':[],'running':[]}")
+                        .replace(state + "':[]", state + "':[5]");
+        if (!state.equals("unknown")) {
+            responses.put("regions/repairs?examine=none", repairs);
+            responses.put("regions/repairs?examine=unhealthy", repairs);
+        }
+
+        Cli cli = doctor();
+
+        assertEquals("replicas warning", problems(cli), cli.out());
+        assertTrue(cli.out().contains(phrase), cli.out());
+        assertEquals(phrase.contains("is repairing"), cli.out().contains("is repairing"));
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,9 +60,11 @@ class PdCtlLinesTest {
         Cli cli = run(line);
 
         assertEquals(0, cli.exit(), cli.err());
-        assertEquals(
-                body == null ? call : call + " " + body,
-                pd.requests().get(pd.requests().size() - 1));
+        List<String> sent = new ArrayList<>(pd.requests());
+        // 'operator add' then reads whether the operator still runs.
+        sent.removeIf(
+                request -> line.contains("add") && request.startsWith("GET " + API + "operators/"));
+        assertEquals(body == null ? call : call + " " + body, sent.get(sent.size() - 1));
     }
 
     @ParameterizedTest

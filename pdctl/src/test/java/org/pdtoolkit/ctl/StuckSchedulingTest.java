@@ -20,6 +20,7 @@ import org.pdtoolkit.ctl.model.StoreStatus;
 class StuckSchedulingTest {
     private static final String API = "/pd/api/v1/";
     private static final String REPLICATED = "regions/replicated?startKey=&endKey=";
+    private static final String FIRST_REGIONS = "regions/key?key=&limit=256";
 
     private final Map<String, String> pages = new LinkedHashMap<>();
 
@@ -39,6 +40,7 @@ class StuckSchedulingTest {
         pages.put(
                 "members", Bodies.members("pd1").replaceAll("http://[^\"]*", PdServer.unusedUrl()));
         pages.put(REPLICATED, "\"REPLICATED\"");
+        pages.put(FIRST_REGIONS, "{\"regions\":[]}");
         stores("Up", "Up", "Up");
     }
 
@@ -193,5 +195,31 @@ class StuckSchedulingTest {
                 lines.get(0));
         assertTrue(
                 lines.get(1).endsWith(",1GiB,1.5KiB,2MiB,8,1073741824,1536,2097152"), lines.get(1));
+    }
+
+    @Test
+    void aServerThatListsNoRepairsIsIdleOnlyByAGuess() {
+        assertTrue(run("wait idle").err().contains("pdctl inferred"));
+
+        pages.put(REPLICATED, "\"INPROGRESS\"");
+        assertTimesOut("idle", "do not satisfy their placement rules");
+        pages.put(FIRST_REGIONS, "{\"regions\":[{\"id\":9}]}");
+        assertTimesOut("idle", "no heartbeat yet of some regions");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2, false, '', no heartbeat yet of 2 regions",
+        "0, true, '', no region covers some keys",
+        "0, false, '7,8', 2 regions need repair"
+    })
+    void idleNeedsTheServersWord(int unreported, boolean holes, String queued, String reason) {
+        pages.put(
+                "regions/repairs?examine=all",
+                "{\"unreported\":%d,\"holes\":%s,\"complete\":true,\"queued\":[%s],"
+                                .formatted(unreported, holes, queued)
+                        + "\"blocked\":[],\"waiting\":[],\"running\":[]}");
+
+        assertTimesOut("idle", reason);
     }
 }

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +21,8 @@ import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.checker.Checker;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.query.RegionFilter;
+import org.pdtoolkit.schedule.query.RegionQuery;
 import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
@@ -473,5 +477,69 @@ class ExplanationsTest {
         set(Setting.MAX_MERGE_REGION_SIZE, 0L);
         assertTrue(regionText().contains("a placement rule begins or ends"), regionText());
         assertTrue(regionText().contains("config set max-merge-region-size 54"), regionText());
+    }
+
+    private Map<RepairState, List<Long>> repairs(RepairSurvey.Scope scope) {
+        return new RepairSurvey(scripted)
+                .run(scope, scan -> CompletableFuture.completedFuture(scan.get()))
+                .join()
+                .repairs();
+    }
+
+    private void reportDown(long store, long seconds) {
+        Region region = cluster.regions().get(100);
+        cluster.regions()
+                .put(region.toBuilder().down(region.peerOn(store), seconds).reported(true).build());
+    }
+
+    @Test
+    void aDownPeerOnARunningStoreIsNotPromisedARepair() {
+        reportDown(3, 700);
+        assertEquals(Map.of(RepairState.WAITING, List.of(100L)), repairs(RepairSurvey.Scope.ALL));
+        assertFalse(regionText().contains("satisfy"), regionText());
+
+        region(100, "1 2 3");
+        reportDown(3, 172_800);
+        assertEquals(Map.of(RepairState.BLOCKED, List.of(100L)), repairs(RepairSurvey.Scope.ALL));
+        assertTrue(regionText().contains("pdctl operator add transfer-peer 100 3 4"), regionText());
+        assertFalse(patrolRepairs());
+    }
+
+    @Test
+    void aRepairIsQueuedOnlyIfTheCheckersCanMakeIt() {
+        assertEquals(Map.of(), repairs(RepairSurvey.Scope.UNHEALTHY));
+
+        region(100, "1 2");
+        assertEquals(
+                Map.of(RepairState.QUEUED, List.of(100L)),
+                repairs(RepairSurvey.Scope.UNHEALTHY),
+                regionText());
+
+        offline(3);
+        offline(4);
+        assertEquals(
+                Map.of(RepairState.BLOCKED, List.of(100L)), repairs(RepairSurvey.Scope.UNHEALTHY));
+    }
+
+    @Test
+    void aMoveToABetterLocationIsFoundBeforeItStarts() {
+        region(100, "1 2 4");
+        set(Setting.ENABLE_PLACEMENT_RULES, false);
+        set(Setting.LOCATION_LABELS, List.of("zone"));
+
+        assertEquals(Map.of(), repairs(RepairSurvey.Scope.UNHEALTHY));
+        assertEquals(Map.of(RepairState.QUEUED, List.of(100L)), repairs(RepairSurvey.Scope.ALL));
+    }
+
+    @Test
+    void aRegionOfAnEarlierTermHasNoSizeAndNoVerdict() {
+        cluster.regions().put(cluster.regions().get(100).toBuilder().reported(false).build());
+
+        assertTrue(regionText().contains("NOT_REPORTED"), regionText());
+        assertEquals(0, cluster.regions().published(cluster.regions().get(100)).sizeMib());
+        RegionQuery.Result listed =
+                RegionQuery.of(cluster, RegionFilter.ofChecks(Set.of("not-reported")), false)
+                        .first(KeySpan.ALL, 9);
+        assertEquals(List.of(1, 1), List.of(listed.matched(), listed.unreported()));
     }
 }

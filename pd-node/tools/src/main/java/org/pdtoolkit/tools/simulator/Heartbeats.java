@@ -71,12 +71,9 @@ final class Heartbeats {
                         .setQueryStats(queries(region.read * load, region.updated * load))
                         .setInterval(interval(since, unixSeconds));
         for (Peer peer : region.peers()) {
-            SimStore store = cluster.store(peer.getStoreId());
-            if (cluster.isDown(store, now)) {
-                message.addDownPeers(
-                        PeerStats.newBuilder()
-                                .setPeer(peer)
-                                .setDownSeconds((now - store.stoppedAt) / 1_000));
+            long seconds = cluster.downSeconds(region, peer, now);
+            if (seconds > 0) {
+                message.addDownPeers(PeerStats.newBuilder().setPeer(peer).setDownSeconds(seconds));
             }
         }
         return message;

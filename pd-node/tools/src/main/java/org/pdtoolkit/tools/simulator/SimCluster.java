@@ -333,7 +333,21 @@ final class SimCluster {
     }
 
     boolean isPeerAlive(SimRegion region, Peer peer) {
-        return stores.get(peer.getStoreId()).alive() && !region.isDeleted(peer);
+        return stores.get(peer.getStoreId()).alive()
+                && !region.isDeleted(peer)
+                && region.stalledPeerId != peer.getId();
+    }
+
+    /** Returns the seconds for which the leader reports the peer as down, or 0 if it does not. */
+    long downSeconds(SimRegion region, Peer peer, long now) {
+        SimStore store = stores.get(peer.getStoreId());
+        long since =
+                region.stalledPeerId == peer.getId()
+                        ? Math.min(region.stalledAt, store.stoppedAt)
+                        : store.stoppedAt;
+        return since != SimStore.ALIVE && now - since > load.downAfterSeconds() * 1_000L
+                ? (now - since) / 1_000
+                : 0;
     }
 
     /** Returns whether the region has a live, regularly elected leader and a quorum. */
@@ -463,7 +477,7 @@ final class SimCluster {
                 || !SimRegion.votes(target)
                 || target.getRole() == PeerRole.DemotingVoter
                 || region.isBehind(target)
-                || !stores.get(target.getStoreId()).alive()
+                || !isPeerAlive(region, target)
                 || target.getId() == region.leader().getId()) {
             return false;
         }

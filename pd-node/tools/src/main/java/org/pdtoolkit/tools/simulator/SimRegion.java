@@ -96,6 +96,11 @@ final class SimRegion {
      */
     private final Set<Long> deletedPeers = new HashSet<>(0);
 
+    /** The peer that has stopped responding although its store runs, or 0. */
+    long stalledPeerId;
+
+    long stalledAt;
+
     SimRegion(Region meta, long leaderPeerId, double sizeMib) {
         id = meta.getId();
         startKey = meta.getStartKey();

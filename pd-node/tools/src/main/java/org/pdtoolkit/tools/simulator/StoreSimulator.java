@@ -17,7 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.pdtoolkit.net.member.MemberDialer;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.pdpb.Region;
+import picocli.CommandLine;
 
 /**
  * Runs the simulated stores on a thread of their own. The public methods are thread-safe; they let
@@ -137,6 +139,18 @@ public final class StoreSimulator implements AutoCloseable {
         return simulator;
     }
 
+    /**
+     * Starts stores with the arguments of {@code pd-node stores}, but without the simulated TiDB.
+     */
+    public static StoreSimulator start(List<String> arguments, PrintStream out) {
+        StoreSimulator simulator =
+                CommandLine.populateCommand(
+                                new StoresCommand(out), arguments.toArray(String[]::new))
+                        .simulator();
+        simulator.start();
+        return simulator;
+    }
+
     void start() {
         ticks = thread.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -196,6 +210,29 @@ public final class StoreSimulator implements AutoCloseable {
                                                         .setLeader(region.leader())
                                                         .build())
                                 .toList());
+    }
+
+    public StoresState state() {
+        return call(() -> StoresState.of(cluster, PdSession.millis()));
+    }
+
+    /** Makes a following voter of the region stop responding for good, while its store runs on. */
+    public void stallPeer(long regionId) {
+        call(
+                () -> {
+                    SimRegion region = cluster.region(regionId);
+                    Peer follower =
+                            region.peers().stream()
+                                    .filter(
+                                            peer ->
+                                                    SimRegion.votes(peer)
+                                                            && !peer.equals(region.leader()))
+                                    .findFirst()
+                                    .orElseThrow();
+                    region.stalledPeerId = follower.getId();
+                    region.stalledAt = PdSession.millis();
+                    return null;
+                });
     }
 
     public Counts counts() {

@@ -200,7 +200,7 @@ public final class StoresCommand implements Runnable {
 
     private final PrintStream out;
 
-    private StoresCommand(PrintStream out) {
+    StoresCommand(PrintStream out) {
         this.out = out;
     }
 
@@ -268,9 +268,7 @@ public final class StoresCommand implements Runnable {
                 "--leaders-on-first requires at least two stores that start with regions");
     }
 
-    @Override
-    public void run() {
-        checkOptions();
+    StoreSimulator simulator() {
         ClusterBootstrap.Plan plan =
                 new ClusterBootstrap.Plan(
                         stores,
@@ -289,11 +287,17 @@ public final class StoresCommand implements Runnable {
                 new SimCluster.Load(splitMib, writeMib, regionHeartbeatSeconds, downAfterSeconds);
         StoreSimulator.Options options =
                 new StoreSimulator.Options(plan, load, heartbeatSeconds, dir, untilQuiet);
+        return new StoreSimulator(urls, tls(), options, out);
+    }
+
+    @Override
+    public void run() {
+        checkOptions();
         // pdctl expects TLS from the TiDB of a cluster with TLS, which the simulated one lacks.
-        boolean named = plan.keys() == KeyFormat.TIDB && tls().isEmpty();
+        boolean named = workload.equals("tidb") && tls().isEmpty();
         SimTidb tidb = named ? new SimTidb(urls, SimSchema.WORKLOAD) : null;
         try (tidb;
-                StoreSimulator simulator = new StoreSimulator(urls, tls(), options, out)) {
+                StoreSimulator simulator = simulator()) {
             simulator.start();
             simulator.await();
         }

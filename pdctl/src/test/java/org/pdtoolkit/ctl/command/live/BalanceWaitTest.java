@@ -37,6 +37,8 @@ class BalanceWaitTest {
         pages.put("config/replicate", "{'enable-placement-rules':'true'}");
         pages.put("operators", "[]");
         pages.put("config/temporary", "[]");
+        pages.put("regions/key?key=&limit=256", "{'regions':[]}");
+        pages.put("regions/replicated?startKey=&endKey=", "'REPLICATED'");
         pages.put("config/rules", "[{'location_labels':['zone']}]");
         pages.put("schedulers", "['balance-leader-scheduler','balance-region-scheduler']");
         pages.put("stores/limit", "{'4':{'add-peer':15}}");
