@@ -12,7 +12,7 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.MemberAssessment.State;
+import org.pdtoolkit.ctl.model.MemberStates.Contact;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
 import org.pdtoolkit.ctl.model.MemberStates.Status;
@@ -24,8 +24,7 @@ import org.pdtoolkit.ctl.model.MemberStates.Status;
  * @param members sorted by name
  * @param endpoints the addresses that respond: the leader's first, and those without a leader last
  */
-public record ClusterHealth(
-        List<MemberAssessment> members, List<Endpoint> endpoints, PeerLinks links) {
+public record ClusterHealth(List<Member> members, List<Endpoint> endpoints, PeerLinks links) {
     /**
      * Assesses the members, or falls back to {@link #ofPings} if no address reports a Raft state.
      */
@@ -50,9 +49,13 @@ public record ClusterHealth(
                 new PeerLinks(Map.of()));
     }
 
-    private static MemberAssessment ofPing(MemberHealth ping) {
-        State state = ping.healthy() ? State.PINGED : State.SILENT;
-        return new MemberAssessment(ping.id(), ping.name(), ping.clientUrls(), false, state, null);
+    private static Member ofPing(MemberHealth ping) {
+        return new Member(
+                ping.id(),
+                ping.name(),
+                ping.clientUrls(),
+                "",
+                Status.of(ping.healthy() ? Role.UNKNOWN : Role.UNREACHABLE));
     }
 
     /** Assesses members whose states are known. Sends further requests where those leave doubt. */
@@ -78,19 +81,12 @@ public record ClusterHealth(
         return new ClusterHealth(
                 ParallelReads.map(
                         states.members(),
-                        member -> {
-                            State state =
-                                    member.reachable()
-                                            ? ownState(member, states, links, reads)
-                                            : indirectState(member, states, links, pinged);
-                            return new MemberAssessment(
-                                    member.id(),
-                                    member.name(),
-                                    member.clientUrls(),
-                                    member.learner(),
-                                    state,
-                                    states.lagOf(member.status()));
-                        }),
+                        member ->
+                                member.with(
+                                        member.reachable()
+                                                ? ownState(member, states, links, reads)
+                                                : indirectState(member, states, links, pinged),
+                                        member.lag())),
                 states.endpoints(),
                 links);
     }
@@ -112,13 +108,13 @@ public record ClusterHealth(
                 .collect(Collectors.toSet());
     }
 
-    private static State ownState(
+    private static Contact ownState(
             Member member, MemberStates states, PeerLinks links, Predicate<Member> reads) {
         if (member.role() == Role.UNKNOWN) {
             return stateless(states);
         }
         if (!states.hasQuorum() || member.role() == Role.LEADERLESS) {
-            return State.CUT_OFF;
+            return Contact.CUT_OFF;
         }
         // A member may still follow a deposed leader, or hear a leader that does not hear it.
         // Both also appear for a moment during a transfer or a restart, so a read decides.
@@ -132,58 +128,58 @@ public record ClusterHealth(
                 outdated
                         || (member.role() == Role.LEARNER && own.leaderId().isEmpty())
                         || (!leader.isEmpty() && links.broken(member.id(), leader));
-        return !doubtful || reads.test(member) ? State.IN_CONTACT : State.CUT_OFF;
+        return !doubtful || reads.test(member) ? Contact.IN_CONTACT : Contact.CUT_OFF;
     }
 
-    private static State indirectState(
+    private static Contact indirectState(
             Member member, MemberStates states, PeerLinks links, Set<String> pinged) {
         if (!pinged.contains(member.id())) {
-            return State.SILENT;
+            return Contact.SILENT;
         }
         boolean cutOff =
                 states.raftLeader()
                         .filter(leader -> links.broken(leader.id(), member.id()))
                         .isPresent();
-        return cutOff ? State.CUT_OFF : stateless(states);
+        return cutOff ? Contact.CUT_OFF : stateless(states);
     }
 
-    private static State stateless(MemberStates states) {
+    private static Contact stateless(MemberStates states) {
         boolean leaderless =
                 !states.hasQuorum()
                         && states.reachable().stream()
                                 .anyMatch(member -> member.role() != Role.UNKNOWN);
-        return leaderless ? State.UNCONFIRMED : State.PINGED;
+        return leaderless ? Contact.UNCONFIRMED : Contact.PINGED;
     }
 
-    public Optional<MemberAssessment> find(String id) {
+    public Optional<Member> find(String id) {
         return members.stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
-    public List<MemberAssessment> unhealthy() {
+    public List<Member> unhealthy() {
         return members.stream().filter(member -> !member.healthy()).toList();
     }
 
     public Set<String> unhealthyIds() {
-        return unhealthy().stream().map(MemberAssessment::id).collect(Collectors.toSet());
+        return unhealthy().stream().map(Member::id).collect(Collectors.toSet());
     }
 
     /** Returns whether a majority of the voters is healthy. */
     public boolean hasQuorum() {
-        return majority(MemberAssessment::healthy);
+        return majority(Member::healthy);
     }
 
     /** Returns whether the member could win an election, as far as its links are known. */
-    public boolean reachesQuorum(MemberAssessment member) {
+    public boolean reachesQuorum(Member member) {
         return majority(voter -> !links.broken(member.id(), voter.id()));
     }
 
     /** Returns whether enough voters run to elect a leader. */
     public boolean majorityResponds() {
-        return majority(MemberAssessment::responds);
+        return majority(Member::responds);
     }
 
-    private boolean majority(Predicate<MemberAssessment> test) {
-        List<MemberAssessment> voters = members.stream().filter(m -> !m.learner()).toList();
+    private boolean majority(Predicate<Member> test) {
+        List<Member> voters = members.stream().filter(m -> !m.learner()).toList();
         return 2 * voters.stream().filter(test).count() > voters.size();
     }
 }

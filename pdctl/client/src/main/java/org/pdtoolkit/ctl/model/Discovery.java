@@ -14,7 +14,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Probe;
@@ -197,14 +196,7 @@ public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
 
     /** Returns {@code null} if the server lacks the route or refuses the request. */
     private static MemberIdentity identity(Connection member) {
-        return Cancellation.orElse(
-                () ->
-                        MemberIdentity.parse(
-                                Json.parse(
-                                        new PdClient(member)
-                                                .getLocal("get the identity", MemberIdentity.PATH)
-                                                .body())),
-                null);
+        return Cancellation.orElse(() -> MemberIdentity.readLocal(new PdClient(member)), null);
     }
 
     private static MemberIdentity identity(ProtoMessage status, Metrics metrics) {

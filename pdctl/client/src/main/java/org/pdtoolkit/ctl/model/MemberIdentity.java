@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.client.PdClient;
  * @param clusterId PD's cluster id
  * @param peerUrls the peer URLs in the member's configuration; empty if unknown
  * @param refusedPeers the peers whose connections the member has refused
+ * @param state the member's own word for its state, such as {@code serving}; empty if it has none
  * @param storageDamage why the running member has left the cluster; empty if its storage is intact
  * @param load empty unless the member reports that it loads its regions
  * @param newVoters the milliseconds until TiDB knows each new voter, by member id
@@ -30,10 +31,13 @@ public record MemberIdentity(
         History history,
         List<String> peerUrls,
         List<RefusedPeer> refusedPeers,
+        String state,
         String storageDamage,
         Optional<RegionLoad> load,
         Map<String, Long> newVoters) {
     public static final String PATH = "/pd/api/v1/admin/identity";
+    static final MemberIdentity UNKNOWN =
+            new MemberIdentity("", "", "", "", History.UNKNOWN, List.of(), List.of());
 
     /** Creates the identity of a member that reports no damage. */
     public MemberIdentity(
@@ -52,6 +56,7 @@ public record MemberIdentity(
                 history,
                 peerUrls,
                 refusedPeers,
+                "",
                 "",
                 Optional.empty(),
                 Map.of());
@@ -136,6 +141,11 @@ public record MemberIdentity(
                 .map(MemberIdentity::parse);
     }
 
+    /** Like {@link #read}, but needs no leader, and fails for a server without an identity. */
+    public static MemberIdentity readLocal(PdClient client) {
+        return parse(Json.parse(client.getLocal("get the identity", PATH).body()));
+    }
+
     static MemberIdentity parse(Object tree) {
         return new MemberIdentity(
                 Json.text(tree, "name"),
@@ -147,6 +157,7 @@ public record MemberIdentity(
                 Fields.listOrEmpty(tree, "refused_peers").stream()
                         .map(MemberIdentity::refused)
                         .toList(),
+                Json.text(tree, "state"),
                 Json.text(tree, "storage_damage"),
                 Optional.ofNullable(Json.field(tree, "loading")).map(RegionLoad::parse),
                 Fields.listOrEmpty(tree, "new_voters").stream()
@@ -182,6 +193,15 @@ public record MemberIdentity(
         return !peerUrls.isEmpty()
                 && !storedPeerUrls.isEmpty()
                 && !Set.copyOf(peerUrls).equals(Set.copyOf(storedPeerUrls));
+    }
+
+    public boolean isDamaged() {
+        return !storageDamage.isEmpty();
+    }
+
+    /** Returns whether the member is on its way out, although it may still follow the leader. */
+    public boolean isLeaving() {
+        return state.equals("stopping") || state.equals("removed");
     }
 
     boolean hasRefused(MemberIdentity other) {

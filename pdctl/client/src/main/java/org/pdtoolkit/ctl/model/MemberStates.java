@@ -21,9 +21,7 @@ import org.pdtoolkit.ctl.model.MemberReport.Listed;
  * @param hasQuorum see {@link HistoryGroup#hasQuorum}
  * @param foreign the members of other histories that respond at a given or stored address
  * @param refusals see {@link HistoryGroup#refusals}
- * @param storageDamage see {@link HistoryGroup#storageDamage}
  * @param onlyCopies see {@link HistoryGroup#onlyCopies}; includes those of the other histories
- * @param leaderLoad see {@link HistoryGroup#leaderLoad}
  * @param newVoters see {@link HistoryGroup#newVoters}
  */
 public record MemberStates(
@@ -31,10 +29,24 @@ public record MemberStates(
         boolean hasQuorum,
         List<HistoryGroup> foreign,
         List<String> refusals,
-        Map<String, String> storageDamage,
         List<OnlyCopy> onlyCopies,
-        Optional<MemberIdentity.RegionLoad> leaderLoad,
         Map<String, Long> newVoters) {
+    /** A follower that is further behind the leader cannot acknowledge new entries at once. */
+    public static final long LAG_ENTRIES_MAX = 1_000;
+
+    /** Whether a member responds, and whether it reaches the leader. */
+    public enum Contact {
+        /** The member is the leader of a quorum, or is in contact with that leader. */
+        IN_CONTACT,
+        /** The member responds to another member's ping, but pdctl cannot read its state. */
+        PINGED,
+        /** Like {@link #PINGED}, but no member that pdctl can read has a leader. */
+        UNCONFIRMED,
+        /** The member runs without contact to a leader. */
+        CUT_OFF,
+        /** The member responds neither to pdctl nor to the member that pdctl asked about it. */
+        SILENT
+    }
 
     /** A member's part in Raft, as the member itself reports it. */
     public enum Role {
@@ -76,6 +88,15 @@ public record MemberStates(
             return role == Role.LEADER || role == Role.FOLLOWER;
         }
 
+        Contact contact() {
+            return switch (role) {
+                case LEADER, FOLLOWER, LEARNER -> Contact.IN_CONTACT;
+                case LEADERLESS, UNCONFIRMED -> Contact.CUT_OFF;
+                case UNKNOWN -> Contact.PINGED;
+                case UNREACHABLE -> Contact.SILENT;
+            };
+        }
+
         boolean agreesWith(Status other) {
             return !leaderId.isEmpty() && leaderId.equals(other.leaderId) && term == other.term;
         }
@@ -89,7 +110,7 @@ public record MemberStates(
     }
 
     /**
-     * A member.
+     * The one view of a member: its entry in the member list, and what it reports itself.
      *
      * @param id the member id as an unsigned decimal
      * @param name empty if the member has never started
@@ -97,6 +118,9 @@ public record MemberStates(
      * @param probe the result of the ping; {@code null} if the member is unreachable
      * @param failure why the member does not respond at its stored client URLs, or why its role is
      *     unknown; otherwise {@code null}
+     * @param identity {@link MemberIdentity#UNKNOWN} if the member is unreachable
+     * @param contact by the member's own word; {@link ClusterHealth} also asks the others
+     * @param lag the number of committed log entries that the member lacks; {@code null} if unknown
      */
     public record Member(
             String id,
@@ -107,7 +131,73 @@ public record MemberStates(
             String address,
             Status status,
             Probe probe,
-            CtlException failure) {
+            CtlException failure,
+            MemberIdentity identity,
+            Contact contact,
+            Long lag) {
+        /** Creates a member of which no more is known than its status. */
+        public Member(
+                String id, String name, List<String> clientUrls, String address, Status status) {
+            this(
+                    id,
+                    name,
+                    List.of(),
+                    clientUrls,
+                    status.role() == Role.LEARNER,
+                    address,
+                    status,
+                    null,
+                    null,
+                    MemberIdentity.UNKNOWN,
+                    status.contact(),
+                    null);
+        }
+
+        Member with(Contact known, Long behind) {
+            return new Member(
+                    id,
+                    name,
+                    peerUrls,
+                    clientUrls,
+                    learner,
+                    address,
+                    status,
+                    probe,
+                    failure,
+                    identity,
+                    known,
+                    behind);
+        }
+
+        public boolean healthy() {
+            return contact == Contact.IN_CONTACT || contact == Contact.PINGED;
+        }
+
+        public boolean responds() {
+            return contact != Contact.SILENT;
+        }
+
+        /** Returns whether the member reaches the leader, or empty if that is unknown. */
+        public Optional<Boolean> reachesLeader() {
+            return contact == Contact.IN_CONTACT || contact == Contact.CUT_OFF
+                    ? Optional.of(contact == Contact.IN_CONTACT)
+                    : Optional.empty();
+        }
+
+        public boolean isBehind() {
+            return lag != null && lag > LAG_ENTRIES_MAX;
+        }
+
+        /** Returns what is wrong with the member, or an empty string. */
+        public String problem() {
+            return switch (contact) {
+                case SILENT -> name.isEmpty() ? "never started" : "no response";
+                case CUT_OFF -> "no contact to a leader";
+                case UNCONFIRMED -> "state unknown";
+                case IN_CONTACT, PINGED -> isBehind() ? lag + " entries behind" : "";
+            };
+        }
+
         public boolean reachable() {
             return !address.isEmpty();
         }
@@ -135,7 +225,11 @@ public record MemberStates(
     }
 
     public MemberStates {
-        members = List.copyOf(members);
+        Optional<Member> leader = raftLeader(members);
+        members =
+                members.stream()
+                        .map(member -> member.with(member.contact(), lag(member, leader)))
+                        .toList();
     }
 
     /** Creates the states of members that report no damage. */
@@ -144,15 +238,7 @@ public record MemberStates(
             boolean hasQuorum,
             List<HistoryGroup> foreign,
             List<String> refusals) {
-        this(
-                members,
-                hasQuorum,
-                foreign,
-                refusals,
-                Map.of(),
-                List.of(),
-                Optional.empty(),
-                Map.of());
+        this(members, hasQuorum, foreign, refusals, List.of(), Map.of());
     }
 
     /** Creates the states of members whose quorum was not checked. */
@@ -192,9 +278,7 @@ public record MemberStates(
                 chosen.hasQuorum(),
                 foreign,
                 chosen.refusals(),
-                chosen.storageDamage(),
                 groups.stream().flatMap(group -> group.onlyCopies().stream()).toList(),
-                chosen.leaderLoad(),
                 chosen.newVoters());
     }
 
@@ -232,6 +316,7 @@ public record MemberStates(
     private static Member member(Listed listed, HistoryGroup group, Discovery found) {
         MemberReport report = group.reportOf(listed).orElse(null);
         boolean atStoredUrl = report != null && listed.addresses().contains(report.source());
+        Status status = report == null ? Status.of(Role.UNREACHABLE) : group.statusOf(report);
         return new Member(
                 listed.id(),
                 listed.name(),
@@ -239,9 +324,12 @@ public record MemberStates(
                 listed.clientUrls(),
                 group.isLearner(listed),
                 report == null ? "" : report.source(),
-                report == null ? Status.of(Role.UNREACHABLE) : group.statusOf(report),
+                status,
                 report == null ? null : report.probe(),
-                atStoredUrl ? report.failure() : failureOf(listed, found));
+                atStoredUrl ? report.failure() : failureOf(listed, found),
+                report == null ? MemberIdentity.UNKNOWN : report.identity(),
+                status.contact(),
+                null);
     }
 
     private static CtlException failureOf(Listed member, Discovery found) {
@@ -283,6 +371,10 @@ public record MemberStates(
 
     /** Returns the reachable member that reports to be the Raft leader, with the highest term. */
     public Optional<Member> raftLeader() {
+        return raftLeader(members);
+    }
+
+    private static Optional<Member> raftLeader(List<Member> members) {
         return members.stream()
                 .filter(member -> member.role() == Role.LEADER)
                 .max(Comparator.comparingLong(member -> member.status().term()));
@@ -299,14 +391,21 @@ public record MemberStates(
                 .toList();
     }
 
-    /** Returns how many committed entries a member lacks, or {@code null} if that is unknown. */
-    public Long lagOf(Status status) {
-        if (status.role() == Role.UNREACHABLE || status.role() == Role.UNKNOWN) {
-            return null;
-        }
-        return raftLeader()
-                .map(leader -> Math.max(0, leader.status().commitIndex() - status.commitIndex()))
-                .orElse(null);
+    private static Long lag(Member member, Optional<Member> leader) {
+        return member.role() == Role.UNREACHABLE
+                        || member.role() == Role.UNKNOWN
+                        || leader.isEmpty()
+                ? null
+                : Math.max(0, leader.get().status().commitIndex() - member.status().commitIndex());
+    }
+
+    /** Returns the load of the Raft leader's regions, unless it has ended. */
+    public Optional<MemberIdentity.RegionLoad> leaderLoad() {
+        return raftLeader().flatMap(leader -> leader.identity().load());
+    }
+
+    public List<Member> damaged() {
+        return members.stream().filter(member -> member.identity().isDamaged()).toList();
     }
 
     /** Lists the labels of members, separated by commas. */

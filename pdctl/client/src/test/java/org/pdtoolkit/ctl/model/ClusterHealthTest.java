@@ -23,12 +23,8 @@ class ClusterHealthTest {
                 id,
                 "pd" + id,
                 List.of(),
-                List.of(),
-                role == Role.LEARNER,
                 address,
-                new Status(role, leader, term, index, index, List.of()),
-                null,
-                null);
+                new Status(role, leader, term, index, index, List.of()));
     }
 
     private static MemberStates withQuorum(Member first) {
@@ -66,14 +62,14 @@ class ClusterHealthTest {
             boolean linked,
             boolean pinged,
             boolean reads,
-            MemberAssessment.State expected) {
+            MemberStates.Contact expected) {
         ClusterHealth health =
                 ClusterHealth.of(
                         withQuorum(member("1", role, leader, term, 2_000)),
                         linked ? UNREPORTED : new PeerLinks(Map.of("3", Set.of("2"))),
                         pinged ? Set.of("1") : Set.of(),
                         member -> reads);
-        assertEquals(expected, health.members().get(0).state());
+        assertEquals(expected, health.members().get(0).contact());
         assertTrue(health.hasQuorum());
         assertEquals("pd3.test", health.endpoints().get(0).host());
     }

@@ -95,7 +95,7 @@ final class ClusterView {
             }
             ClusterView view = new ClusterView(call, states, members, failure);
             // A damaged member stays without a leader.
-            int damaged = states.storageDamage().size();
+            int damaged = states.damaged().size();
             if (view.hasLeader() && leaderless <= damaged
                     || !canElect(states)
                     || states.leaderLoad()
@@ -117,10 +117,7 @@ final class ClusterView {
     private static boolean canElect(MemberStates states) {
         long voting =
                 states.voters().stream()
-                        .filter(
-                                member ->
-                                        member.reachable()
-                                                && !states.storageDamage().containsKey(member.id()))
+                        .filter(member -> member.reachable() && !member.identity().isDamaged())
                         .count();
         return 2 * voting > states.voters().size()
                 && states.members().stream()

@@ -13,7 +13,6 @@ import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.TransportFailure;
 import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.HistoryGroup;
-import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -141,7 +140,7 @@ final class MembershipChecks {
                 "all " + states.reachable().size() + " members respond at their client URLs");
     }
 
-    private MemberAssessment assessment(Member member) {
+    private Member assessment(Member member) {
         return health.find(member.id()).orElseThrow();
     }
 
@@ -175,7 +174,7 @@ final class MembershipChecks {
         }
         if (!cutOff.isEmpty()) {
             counted += "; running without contact to the leader: " + MemberStates.names(cutOff);
-            steps.add(states.storageDamage().isEmpty() ? CHECK_PEER_URLS : DAMAGE_FIRST);
+            steps.add(states.damaged().isEmpty() ? CHECK_PEER_URLS : DAMAGE_FIRST);
         }
         steps.add(
                 spare <= 0
@@ -220,7 +219,7 @@ final class MembershipChecks {
             report.failed(
                     QUORUM,
                     counted + ", but they elect no leader",
-                    states.storageDamage().isEmpty() ? CHECK_PEER_URLS : DAMAGE_FIRST);
+                    states.damaged().isEmpty() ? CHECK_PEER_URLS : DAMAGE_FIRST);
         }
     }
 
@@ -264,7 +263,7 @@ final class MembershipChecks {
 
     /** Reports the problems of running members that {@link #quorum} does not count. */
     private void replication() {
-        for (MemberAssessment member : health.members()) {
+        for (Member member : health.members()) {
             if (member.healthy() && member.isBehind()) {
                 report.warning(
                         MEMBERS,

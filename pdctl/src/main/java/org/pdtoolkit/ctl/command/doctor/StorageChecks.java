@@ -70,13 +70,12 @@ final class StorageChecks {
                     commands.save(copy),
                     commands.pdctl("recover"));
         }
-        for (Member member : states.members()) {
-            String cause = states.storageDamage().get(member.id());
-            if (cause != null && states.onlyCopyOf(member).isEmpty()) {
+        for (Member member : states.damaged()) {
+            if (states.onlyCopyOf(member).isEmpty()) {
                 report.add(
                         DATA_DIR,
                         Verdict.FAILED,
-                        member.label() + HAS_LEFT + cause,
+                        member.label() + HAS_LEFT + member.identity().storageDamage(),
                         "find the cause, then replace the data of "
                                 + member.label()
                                 + " with a copy from the others",

@@ -24,7 +24,6 @@ import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.ctl.model.ClusterState;
 import org.pdtoolkit.ctl.model.Explanation;
 import org.pdtoolkit.ctl.model.LeaderEvictions;
-import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.Reconnector;
@@ -116,7 +115,7 @@ final class TopPoller {
         assess(state);
         known = members(state);
         List<Alert> alerts = new ArrayList<>();
-        for (MemberAssessment member : health.map(ClusterHealth::members).orElse(List.of())) {
+        for (MemberStates.Member member : health.map(ClusterHealth::members).orElse(List.of())) {
             if (member.responds() && !member.problem().isEmpty()) {
                 alerts.add(new Alert(false, member.label() + ": " + member.problem()));
             }
@@ -169,7 +168,7 @@ final class TopPoller {
         for (Members.Member member : state.members().members()) {
             boolean healthy =
                     health.flatMap(all -> all.find(member.id()))
-                            .map(MemberAssessment::healthy)
+                            .map(MemberStates.Member::healthy)
                             .orElse(!state.unhealthy().contains(member.name()));
             boolean leads =
                     !member.name().isEmpty() && member.name().equals(state.members().leader());
@@ -280,7 +279,7 @@ final class TopPoller {
 
     private static MemberRow row(MemberStates.Member member, ClusterHealth health) {
         String state =
-                switch (health.find(member.id()).orElseThrow().state()) {
+                switch (health.find(member.id()).orElseThrow().contact()) {
                     case SILENT -> "NO REPLY";
                     case CUT_OFF -> "NO LEADER";
                     case IN_CONTACT, PINGED, UNCONFIRMED -> TopSample.RESPONDS;

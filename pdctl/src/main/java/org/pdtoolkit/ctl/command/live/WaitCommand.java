@@ -13,7 +13,7 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterHealth;
-import org.pdtoolkit.ctl.model.MemberAssessment;
+import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.PeerView;
 
@@ -130,13 +130,16 @@ public final class WaitCommand {
                 return peer.describeJoin();
             }
         }
-        for (MemberAssessment member : ClusterHealth.read(client).members()) {
+        for (MemberStates.Member member : ClusterHealth.read(client).members()) {
             if (!member.healthy()) {
                 return member.name().isEmpty()
                         ? "a member was added but has not started; start it, or remove it:"
                                 + " pdctl member delete id "
                                 + member.id()
                         : member.name() + " is not healthy";
+            }
+            if (member.identity().isLeaving()) {
+                return member.name() + " is " + member.identity().state();
             }
         }
         if (caughtUp) {

@@ -21,8 +21,8 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterHealth;
-import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.MemberHealth;
+import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.Table;
 
 /** {@code health}: shows which members are healthy and whether they form a majority. */
@@ -66,7 +66,7 @@ public final class HealthCommand {
         if (first.isEmpty()
                 || connection.isOffline()
                 || !first.get().majorityResponds()
-                || first.get().unhealthy().stream().noneMatch(MemberAssessment::responds)) {
+                || first.get().unhealthy().stream().noneMatch(MemberStates.Member::responds)) {
             return first;
         }
         client.pause(POLL_MILLIS);
@@ -100,7 +100,7 @@ public final class HealthCommand {
     }
 
     private static void failIfUnhealthy(ClusterHealth health, boolean strict) {
-        List<String> ill = health.unhealthy().stream().map(MemberAssessment::label).toList();
+        List<String> ill = health.unhealthy().stream().map(MemberStates.Member::label).toList();
         if (ill.isEmpty() || (health.hasQuorum() && !strict)) {
             return;
         }
@@ -114,7 +114,7 @@ public final class HealthCommand {
         String silent =
                 health.members().stream()
                         .filter(member -> !member.responds())
-                        .map(MemberAssessment::label)
+                        .map(MemberStates.Member::label)
                         .collect(Collectors.joining(", "));
         throw new CtlException(
                 ExitCode.NO_LEADER,
@@ -132,7 +132,7 @@ public final class HealthCommand {
             header.addAll(List.of("RESPONDS", "REACHES LEADER", "BEHIND"));
         }
         List<List<String>> rows = new ArrayList<>();
-        for (MemberAssessment member : health.members()) {
+        for (MemberStates.Member member : health.members()) {
             List<String> row =
                     List.of(
                             member.name(),

@@ -6,7 +6,7 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterHealth;
-import org.pdtoolkit.ctl.model.MemberAssessment;
+import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.units.GoDuration;
 
@@ -69,7 +69,7 @@ final class LeaderForecast {
                         .reduce(current, Math::max);
         List<String> next = new ArrayList<>();
         List<String> lines = new ArrayList<>();
-        for (MemberAssessment member : health.members()) {
+        for (MemberStates.Member member : health.members()) {
             long priority = members.priorityOf(member.name());
             if (priority > best) {
                 lines.add(
@@ -96,7 +96,7 @@ final class LeaderForecast {
         return String.join(" ", lines);
     }
 
-    private static String obstacle(ClusterHealth health, MemberAssessment member) {
+    private static String obstacle(ClusterHealth health, MemberStates.Member member) {
         if (member.learner()) {
             return "it is a learner";
         }

@@ -6,7 +6,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterHealth;
-import org.pdtoolkit.ctl.model.MemberAssessment;
+import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 
 /**
@@ -24,7 +24,7 @@ record MemberConditions(Membership membership, ClusterHealth health) {
         return membership != null && health != null;
     }
 
-    Optional<MemberAssessment> assessment(String id) {
+    Optional<MemberStates.Member> assessment(String id) {
         return health == null ? Optional.empty() : health.find(id);
     }
 

@@ -19,7 +19,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.MemberCertificates;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
@@ -159,20 +158,22 @@ final class MemberOkToStop implements TableView {
             case UNREACHABLE -> member.name().isEmpty() ? "never started" : "unreachable";
             case UNKNOWN -> "state unknown";
             case LEADERLESS, UNCONFIRMED -> "no leader";
-            case LEADER, FOLLOWER, LEARNER -> healthOfRunning(member.status());
+            case LEADER, FOLLOWER, LEARNER -> healthOfRunning(member);
         };
     }
 
-    private String healthOfRunning(MemberStates.Status status) {
+    private String healthOfRunning(Member member) {
+        if (member.identity().isLeaving()) {
+            return member.identity().state();
+        }
         MemberStates.Status leader = states.raftLeader().map(Member::status).orElse(null);
         if (leader == null) {
             return "lag unknown";
         }
-        if (status.term() != leader.term()) {
+        if (member.status().term() != leader.term()) {
             return "in another term";
         }
-        long lag = states.lagOf(status);
-        return lag > MemberAssessment.LAG_ENTRIES_MAX ? lag + " entries behind" : HEALTHY;
+        return member.isBehind() ? member.problem() : HEALTHY;
     }
 
     private int quorum() {

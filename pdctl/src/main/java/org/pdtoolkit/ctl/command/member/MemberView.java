@@ -15,9 +15,9 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.MemberAssessment;
 import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberReport;
+import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
@@ -63,7 +63,7 @@ record MemberView(String body, Supplier<MemberConditions> conditions) implements
                             urls(member.clientUrls()),
                             member.version(),
                             known.assessment(member.id())
-                                    .map(MemberAssessment::problem)
+                                    .map(MemberStates.Member::problem)
                                     .orElse("")));
         }
         List<String> header =

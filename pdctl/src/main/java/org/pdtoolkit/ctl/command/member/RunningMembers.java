@@ -11,7 +11,6 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.MemberIdentity;
@@ -25,7 +24,7 @@ final class RunningMembers {
     /**
      * A member's process.
      *
-     * @param history the id of the history of its data; "0" if it has none yet
+     * @param history the id of the history of its data; empty if it has none yet
      */
     record Running(
             Endpoint endpoint, PdClient client, PeerView view, String clusterId, String history) {
@@ -40,8 +39,8 @@ final class RunningMembers {
         private boolean sharesCluster(Running other) {
             return clusterId.equals(other.clusterId)
                     && (history.equals(other.history)
-                            || history.equals("0")
-                            || other.history.equals("0"));
+                            || history.isEmpty()
+                            || other.history.isEmpty());
         }
     }
 
@@ -115,14 +114,9 @@ final class RunningMembers {
     }
 
     private static Running identify(Endpoint endpoint, PdClient client, PeerView view) {
-        Object identity =
-                Json.parse(client.getLocal("get the identity", MemberIdentity.PATH).body());
+        MemberIdentity identity = MemberIdentity.readLocal(client);
         return new Running(
-                endpoint,
-                client,
-                view,
-                Json.text(identity, "raft_cluster_id"),
-                Json.text(Json.field(identity, "history"), "id"));
+                endpoint, client, view, identity.raftClusterId(), identity.history().id());
     }
 
     private Optional<Running> otherCluster(Running running) {

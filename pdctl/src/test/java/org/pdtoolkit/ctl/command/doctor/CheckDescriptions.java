@@ -3,7 +3,7 @@ package org.pdtoolkit.ctl.command.doctor;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import org.pdtoolkit.ctl.model.MemberAssessment;
+import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.units.CertificateSummary;
 import org.pdtoolkit.units.RegionHeap;
 
@@ -46,7 +46,7 @@ public final class CheckDescriptions {
                 "members",
                 "Warns of a learner, of a member that never started, and of one that is"
                         + " more than %d entries behind.",
-                MemberAssessment.LAG_ENTRIES_MAX);
+                MemberStates.LAG_ENTRIES_MAX);
         add(
                 "priorities",
                 "Warns if a healthy voter has a higher leader priority than the leader, and"

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
 import org.pdtoolkit.ctl.model.PeerLinks;
@@ -26,13 +27,9 @@ class MemberOkToStopTest {
                 Integer.toString(number),
                 "pd" + number,
                 List.of(),
-                List.of(),
-                role == Role.LEARNER,
                 role == Role.UNREACHABLE ? "" : "http://pd" + number,
                 new MemberStates.Status(
-                        role, "1", state.equals("OLD") ? 1 : 2, commit, commit, null),
-                null,
-                null);
+                        role, "1", state.equals("OLD") ? 1 : 2, commit, commit, null));
     }
 
     @ParameterizedTest
@@ -80,15 +77,56 @@ class MemberOkToStopTest {
                         true,
                         List.of(),
                         List.of(),
-                        Map.of(),
                         List.of(),
-                        Optional.empty(),
                         Map.of("2", 1L, "3", 9_000L));
 
         MemberOkToStop check = new MemberOkToStop(grown, new PeerLinks(Map.of()), List.of(stop));
 
         assertEquals(safe, check.safe());
         assertEquals(!safe, check.message().contains("TiDB may not know pd2"), check.message());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"serving, true", "loading, true", "'', true", "stopping, false", "removed, false"})
+    void aVoterThatIsOnItsWayOutDoesNotCount(String state, boolean safe) {
+        MemberStates.Member plain = member(3, "FOLLOWER");
+        MemberIdentity identity =
+                new MemberIdentity(
+                        "pd3",
+                        "3",
+                        "",
+                        "",
+                        MemberIdentity.History.UNKNOWN,
+                        List.of(),
+                        List.of(),
+                        state,
+                        "",
+                        Optional.empty(),
+                        Map.of());
+        MemberStates.Member third =
+                new MemberStates.Member(
+                        "3",
+                        "pd3",
+                        List.of(),
+                        List.of(),
+                        false,
+                        plain.address(),
+                        plain.status(),
+                        null,
+                        null,
+                        identity,
+                        plain.contact(),
+                        null);
+        MemberStates cluster =
+                new MemberStates(
+                        List.of(member(1, "LEADER"), member(2, "FOLLOWER"), third),
+                        true,
+                        List.of(),
+                        List.of());
+
+        MemberOkToStop check = new MemberOkToStop(cluster, new PeerLinks(Map.of()), List.of("pd2"));
+
+        assertEquals(safe, check.safe(), check.message());
     }
 
     /** A broken link {@code 23} means that member 2 reports no connection to member 3. */

@@ -194,6 +194,7 @@ record Outage(List<Host> hosts) {
                                 ? List.of(host.url(2380))
                                 : List.of(),
                         List.of(),
+                        "",
                         host.state == State.DAMAGED ? DAMAGE : "",
                         Optional.empty(),
                         Map.of());
