@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.pdtoolkit.storage.support.FileAccess;
+import org.pdtoolkit.units.BomText;
 
 /**
  * Reads a configuration file, in TOML (PD) or YAML (etcd), into dotted keys and raw values. The
@@ -66,7 +67,7 @@ public final class ConfigFile {
                 throw new ConfigValueException(
                         "configuration file " + file + " is larger than 1 MiB");
             }
-            String text = TextFile.decode(content);
+            String text = BomText.decode(content);
             yaml = isYaml(file, text);
             root = yaml ? YamlTree.read(text) : TomlTree.read(text);
         } catch (JacksonException e) {

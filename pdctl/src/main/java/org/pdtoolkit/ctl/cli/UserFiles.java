@@ -6,11 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import org.pdtoolkit.ctl.client.BomText;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.render.Console;
+import org.pdtoolkit.units.BomText;
 
 /** Reads and writes the files that commands take as {@code --in} and {@code --out}. */
 public final class UserFiles {

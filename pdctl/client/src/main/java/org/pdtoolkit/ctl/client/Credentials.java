@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Base64;
+import org.pdtoolkit.units.BomText;
 
 /**
  * An etcd user and its password. No flag takes the password itself, because command lines appear in

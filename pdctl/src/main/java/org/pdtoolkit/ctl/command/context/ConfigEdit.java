@@ -7,7 +7,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.pdtoolkit.ctl.client.BomText;
+import org.pdtoolkit.units.BomText;
 
 /**
  * Removes a context from a configuration file, preserving comments and the order of other lines.

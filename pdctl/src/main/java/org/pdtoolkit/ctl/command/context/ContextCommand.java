@@ -13,7 +13,6 @@ import org.pdtoolkit.ctl.cli.ConfigFile;
 import org.pdtoolkit.ctl.cli.EnvironmentOverrides;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.client.BomText;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CredentialFiles;
 import org.pdtoolkit.ctl.client.Credentials;
@@ -24,6 +23,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
+import org.pdtoolkit.units.BomText;
 
 /** {@code context}: manages named clusters, each with its addresses and TLS files. */
 public final class ContextCommand {

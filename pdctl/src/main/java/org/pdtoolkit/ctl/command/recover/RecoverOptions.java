@@ -14,7 +14,6 @@ import java.util.function.Predicate;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.cli.UserFiles;
-import org.pdtoolkit.ctl.client.BomText;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
@@ -22,6 +21,7 @@ import org.pdtoolkit.ctl.command.recover.Observations.Observed;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberStates;
+import org.pdtoolkit.units.BomText;
 
 /**
  * The facts that only the user knows. The printed commands repeat them, so no state is stored.

@@ -1,4 +1,4 @@
-package org.pdtoolkit.ctl.client;
+package org.pdtoolkit.units;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -41,7 +41,8 @@ public final class BomText {
         return decode(Files.readAllBytes(file));
     }
 
-    static String decode(byte[] content) throws IOException {
+    /** Like {@link #read}, for the content of a file. */
+    public static String decode(byte[] content) throws IOException {
         InputStream bytes = new ByteArrayInputStream(content);
         Charset charset = charset(bytes);
         return charset.newDecoder().decode(ByteBuffer.wrap(bytes.readAllBytes())).toString();
