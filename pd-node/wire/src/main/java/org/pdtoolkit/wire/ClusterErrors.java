@@ -15,6 +15,12 @@ public enum ClusterErrors implements ErrorRow {
             refused(),
             "store %s is unregistered: PD has lost its record, and the store may still be running",
             "restart the store, so that it registers again"),
+    STORES_UNSETTLED(
+            "PD-1667",
+            refused(),
+            "the store list may be incomplete: PD was restored or forced to a new cluster, and its"
+                    + " leader still waits for the stores' heartbeats",
+            "retry in 20 s"),
     STORE_REMOVED(
             "PD-1603",
             ErrorForm.header(ErrorType.STORE_TOMBSTONE, 410),

@@ -138,12 +138,23 @@ final class GroupTokens {
         ClientTokens asking = registerRequest(client, wanted, periodMillis, nowMillis);
         share(fresh);
         if (asking == null) {
-            return new Grant(0, current().burst(), 0);
+            return stillLimited(new Grant(0, current().burst(), 0));
         }
         double before = asking.tokens;
         Grant grant = asking.take(wanted, periodMillis);
         add(asking.tokens - before);
-        return grant;
+        return stillLimited(grant);
+    }
+
+    /**
+     * Raises a burst limit that is 0 only because a share is tiny. TiFlash takes 0 for no limit,
+     * and then never requests tokens again.
+     */
+    private Grant stillLimited(Grant grant) {
+        boolean limited = limit.burst() != TokenLimit.NONE || current().burst() > 0;
+        return limited && grant.burst() == 0
+                ? new Grant(grant.tokens(), 1, grant.trickleMillis())
+                : grant;
     }
 
     /** Refills the bucket for the time since the last request, and returns the tokens added. */

@@ -3,6 +3,7 @@ package org.pdtoolkit.cluster.store;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Collection;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,8 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.keys.KeyPath;
+import org.pdtoolkit.wire.ApiException;
+import org.pdtoolkit.wire.ClusterErrors;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.pdpb.StoreStats;
@@ -116,6 +119,20 @@ public final class StoreDirectory {
                             state.recovery().unregistered().onHeartbeat(id, source);
                             return null;
                         });
+    }
+
+    /**
+     * Returns the ids of the stores that exist without a record. Fails with an {@link ApiException}
+     * while a new leader of a recovered cluster may not have heard from them.
+     */
+    public CompletableFuture<List<Long>> unregisteredIds() {
+        return cluster.query(
+                state -> {
+                    if (!state.recovery().unregistered().settled()) {
+                        throw new ApiException(ClusterErrors.STORES_UNSETTLED);
+                    }
+                    return state.recovery().unregistered().ids();
+                });
     }
 
     /** Discards all heartbeats. Called when this member loses the leadership. */

@@ -172,4 +172,25 @@ class GroupTokensTest {
         group.releaseGoneClients(now + 125_000);
         assertEquals(100, group.demand());
     }
+
+    @Test
+    void aTinyShareOfALimitedGroupIsNotReportedAsUnlimited() {
+        GroupTokens group = new GroupTokens(new TokenLimit(2_000, 2_000), 0);
+        group.request(1, 15_000, 5_000, now);
+        group.request(CLIENT, 500, 5_000, now);
+        for (int i = 0; i < 6; i++) {
+            group.request(1, 15_000, 5_000, now);
+            now += 5_000;
+        }
+        assertEquals(1, group.request(CLIENT, 15, 5_000, now).burst());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000, 1", "-1, 1", "-2, 1", "0, 0"})
+    void anExhaustedServiceLimitIsNotReportedAsUnlimited(long own, long granted) {
+        GroupTokens group = new GroupTokens(new TokenLimit(2_000, own), 0);
+        group.share(new ServiceShares.Share(0, 0));
+        assertEquals(granted, group.request(CLIENT, 15, 5_000, now).burst());
+        assertEquals(granted, group.request(CLIENT, 0, 5_000, now).burst());
+    }
 }

@@ -82,6 +82,31 @@ public final class PdCallTable {
     }
 
     /**
+     * Like {@link #unaryAsync}, for a call whose response TiFlash could misread. Its client ignores
+     * errors in the header, whereas TiKV reconnects or exits on a gRPC status.
+     *
+     * @param forTiflash the handler for the clients that {@link UserAgents#mayIgnoreHeaderErrors}
+     */
+    public <Q extends Message, A extends Message> PdCallTable unaryByClient(
+            MethodDescriptor<Q, A> method,
+            Access access,
+            Function<Q, ? extends CompletionStage<A>> handler,
+            Function<Q, ? extends CompletionStage<A>> forTiflash) {
+        ServerCallHandler<Q, A> usual =
+                ServerCalls.asyncUnaryCall(
+                        UnaryCall.ofMessages(admission, method, access, handler));
+        ServerCallHandler<Q, A> tiflash =
+                ServerCalls.asyncUnaryCall(
+                        UnaryCall.ofMessages(admission, method, access, forTiflash));
+        return addWithAccess(
+                method,
+                access,
+                (call, headers) ->
+                        (UserAgents.mayIgnoreHeaderErrors(headers) ? tiflash : usual)
+                                .startCall(call, headers));
+    }
+
+    /**
      * Adds a synchronous region lookup.
      *
      * @param handler returns the response from {@link RegionResponses}, with its header

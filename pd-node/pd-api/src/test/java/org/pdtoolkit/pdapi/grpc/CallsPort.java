@@ -7,6 +7,7 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -54,16 +55,39 @@ public final class CallsPort implements AutoCloseable {
         channel = ClientPorts.channel(port);
     }
 
+    /** Opens a channel with the user agent of TiFlash's client. The caller closes it. */
+    static ManagedChannel tiflashChannel(ClientPort port) {
+        return NettyChannelBuilder.forAddress(port.addresses().get(0))
+                .usePlaintext()
+                .userAgent("grpc-c++/1.44.0 grpc-c/22.0.0")
+                .build();
+    }
+
+    /** Like {@link #call}, with the user agent of TiFlash's client. */
+    <Q, A> String callAsTiflash(MethodDescriptor<Q, A> method, String request) {
+        ManagedChannel tiflash = tiflashChannel(port);
+        try {
+            return call(tiflash, method, request);
+        } finally {
+            tiflash.shutdownNow();
+        }
+    }
+
     ManagedChannel channel() {
         return channel;
     }
 
     /** Makes a unary call and returns the response, or {@code CODE message} if the call fails. */
     public <Q, A> String call(MethodDescriptor<Q, A> method, String request) {
+        return call(channel, method, request);
+    }
+
+    private <Q, A> String call(
+            ManagedChannel through, MethodDescriptor<Q, A> method, String request) {
         try {
             return text(
                     ClientCalls.blockingUnaryCall(
-                            channel, method, CallOptions.DEFAULT, request(method, request)));
+                            through, method, CallOptions.DEFAULT, request(method, request)));
         } catch (StatusRuntimeException refused) {
             return refused(refused);
         }

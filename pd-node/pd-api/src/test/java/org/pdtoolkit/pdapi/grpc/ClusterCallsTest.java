@@ -68,6 +68,7 @@ import org.pdtoolkit.wire.pdpb.AskSplitRequest;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsRequest;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsResponse;
 import org.pdtoolkit.wire.pdpb.ErrorType;
+import org.pdtoolkit.wire.pdpb.GetAllStoresRequest;
 import org.pdtoolkit.wire.pdpb.GetRegionRequest;
 import org.pdtoolkit.wire.pdpb.GetRegionResponse;
 import org.pdtoolkit.wire.pdpb.KeyRange;
@@ -625,5 +626,35 @@ class ClusterCallsTest {
 
     private String refusal(ReportSplitRequest.Builder split) {
         return pd.reportSplit(split.build()).getHeader().getError().getMessage();
+    }
+
+    @Test
+    void tiflashGetsNoStoreListThatOmitsARunningStore() {
+        GetAllStoresRequest all = GetAllStoresRequest.newBuilder().setHeader(HEADER).build();
+        pd.storeHeartbeat(
+                StoreHeartbeatRequest.newBuilder()
+                        .setHeader(HEADER)
+                        .setStats(StoreStats.newBuilder().setStoreId(5).setRegionCount(1))
+                        .build());
+        ManagedChannel other = CallsPort.tiflashChannel(port);
+        try {
+            PDGrpc.PDBlockingStub tiflash = PDGrpc.newBlockingStub(other);
+            assertEquals(
+                    List.of(1L, 2L, 5L),
+                    tiflash.getAllStores(all).getStoresList().stream().map(Store::getId).toList());
+            cluster.query(
+                            state -> {
+                                state.recovery().unregistered().mayHaveLostRecords(true);
+                                return null;
+                            })
+                    .join();
+            StatusRuntimeException early =
+                    assertThrows(StatusRuntimeException.class, () -> tiflash.getAllStores(all));
+            assertEquals(Status.Code.UNAVAILABLE, early.getStatus().getCode());
+            // TiKV does not start if the call fails, and other clients would dial an empty address.
+            assertEquals(2, pd.getAllStores(all).getStoresCount());
+        } finally {
+            other.shutdownNow();
+        }
     }
 }

@@ -170,6 +170,16 @@ class DataCallsTest {
                                     + " is withheld"),
                     response);
         }
+        // TiFlash would ignore the header, and read a safe point of 0.
+        for (String response :
+                List.of(
+                        port.callAsTiflash(PDGrpc.getGetGCSafePointMethod(), ""),
+                        port.callAsTiflash(
+                                PDGrpc.getGetGCSafePointV2Method(), "keyspace_id: 4294967295"),
+                        port.callAsTiflash(PDGrpc.getGetGCStateMethod(), ""))) {
+            assertTrue(response.startsWith("UNKNOWN the GC safe point is withheld"), response);
+        }
+
         String tidb =
                 "header { cluster_id: " + placement.clusterId() + " caller_id: 'tidb-server' }";
         String state = port.call(PDGrpc.getGetGCStateMethod(), tidb);

@@ -1,5 +1,6 @@
 package org.pdtoolkit.pdapi.grpc.gc;
 
+import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.bytes.Bytes;
@@ -56,7 +57,11 @@ public final class GcCalls implements PdCalls {
     public void addTo(PdCallTable table) {
         ErrorStyle form = ErrorStyle.header(ErrorType.UNKNOWN);
         Access access = Access.BOOTSTRAPPED;
-        table.unaryAsync(PDGrpc.getGetGCStateMethod(), access, form.of(this::state))
+        table.unaryByClient(
+                        PDGrpc.getGetGCStateMethod(),
+                        access,
+                        form.of(this::state),
+                        ErrorStyle.status(Status.Code.UNKNOWN).of(this::state))
                 .unaryAsync(
                         PDGrpc.getGetAllKeyspacesGCStatesMethod(), access, form.of(this::states))
                 .unaryAsync(

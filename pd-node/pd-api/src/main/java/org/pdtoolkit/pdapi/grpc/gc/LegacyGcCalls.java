@@ -63,18 +63,25 @@ public final class LegacyGcCalls implements PdCalls {
 
     @Override
     public void addTo(PdCallTable table) {
-        ErrorStyle form =
-                ErrorStyle.status(Status.Code.UNKNOWN)
-                        .exceptInHeader(DataErrors.GC_SAFE_POINT_HELD);
+        ErrorStyle status = ErrorStyle.status(Status.Code.UNKNOWN);
+        ErrorStyle form = status.exceptInHeader(DataErrors.GC_SAFE_POINT_HELD);
         Access access = Access.BOOTSTRAPPED;
         table
-                .unaryAsync(PDGrpc.getGetGCSafePointMethod(), access, form.of(this::get))
+                .unaryByClient(
+                        PDGrpc.getGetGCSafePointMethod(),
+                        access,
+                        form.of(this::get),
+                        status.of(this::get))
                 .unaryAsync(PDGrpc.getUpdateGCSafePointMethod(), access, form.of(this::update))
                 .unaryAsync(
                         PDGrpc.getUpdateServiceGCSafePointMethod(),
                         access,
                         form.of(this::updateService))
-                .unaryAsync(PDGrpc.getGetGCSafePointV2Method(), access, form.of(this::getV2))
+                .unaryByClient(
+                        PDGrpc.getGetGCSafePointV2Method(),
+                        access,
+                        form.of(this::getV2),
+                        status.of(this::getV2))
                 .unaryAsync(PDGrpc.getUpdateGCSafePointV2Method(), access, form.of(this::updateV2))
                 .unaryAsync(
                         PDGrpc.getUpdateServiceSafePointV2Method(),

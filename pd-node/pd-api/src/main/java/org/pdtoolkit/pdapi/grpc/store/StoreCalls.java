@@ -1,5 +1,8 @@
 package org.pdtoolkit.pdapi.grpc.store;
 
+import io.grpc.Status;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
@@ -9,6 +12,7 @@ import org.pdtoolkit.cluster.store.StoreHeartbeats;
 import org.pdtoolkit.cluster.store.StoreRegistration;
 import org.pdtoolkit.pdapi.grpc.Access;
 import org.pdtoolkit.pdapi.grpc.CallSource;
+import org.pdtoolkit.pdapi.grpc.ErrorStyle;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.placement.PdCluster;
@@ -66,7 +70,11 @@ public final class StoreCalls implements PdCalls {
     @Override
     public void addTo(PdCallTable table) {
         table.unary(PDGrpc.getGetStoreMethod(), Access.BOOTSTRAPPED, this::store)
-                .unary(PDGrpc.getGetAllStoresMethod(), Access.BOOTSTRAPPED, this::allStores)
+                .unaryByClient(
+                        PDGrpc.getGetAllStoresMethod(),
+                        Access.BOOTSTRAPPED,
+                        request -> CompletableFuture.completedFuture(allStores(request)),
+                        ErrorStyle.status(Status.Code.UNAVAILABLE).of(this::allStoresForTiflash))
                 .unaryWithSource(
                         PDGrpc.getPutStoreMethod(),
                         Access.BOOTSTRAPPED,
@@ -114,6 +122,23 @@ public final class StoreCalls implements PdCalls {
             }
         }
         return response.build();
+    }
+
+    /**
+     * Also lists the unregistered stores, by their ids alone. TiFlash deletes the data in S3 of a
+     * write node that the list omits.
+     */
+    private CompletionStage<GetAllStoresResponse> allStoresForTiflash(GetAllStoresRequest request) {
+        return stores.unregisteredIds()
+                .thenApply(
+                        ids -> {
+                            GetAllStoresResponse.Builder response = allStores(request).toBuilder();
+                            Set<Long> missing = new LinkedHashSet<>(ids);
+                            response.getStoresList()
+                                    .forEach(store -> missing.remove(store.getId()));
+                            missing.forEach(id -> response.addStoresBuilder().setId(id));
+                            return response.build();
+                        });
     }
 
     private CompletionStage<PutStoreResponse> putStore(PutStoreRequest request) {
