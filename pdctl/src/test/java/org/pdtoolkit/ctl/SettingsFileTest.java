@@ -54,6 +54,8 @@ class SettingsFileTest {
                 "start_key": "74", "end_key": "75"}]},
              {"group_id": "tiflash", "group_index": 120, "rules": [
                {"group_id": "tiflash", "id": "table-45-r", "role": "learner", "count": 1}]},
+             {"group_id": "tidb-operator", "group_index": 20, "rules": [
+               {"group_id": "tidb-operator", "id": "a", "role": "voter", "count": 3}]},
              {"group_id": "TiDB_DDL_45", "group_override": true, "rules": [
                {"group_id": "TiDB_DDL_45", "id": "1", "role": "voter", "count": 5}]}]
             """;
@@ -158,7 +160,14 @@ class SettingsFileTest {
 
         assertEquals(0, cli.exit(), cli.err());
         for (String text :
-                List.of("tiflash", "TiDB_", "restore-t", "secret", "evict-leader", "100000000")) {
+                List.of(
+                        "tiflash",
+                        "tidb-operator",
+                        "TiDB_",
+                        "restore-t",
+                        "secret",
+                        "evict-leader",
+                        "100000000")) {
             assertFalse(cli.out().contains(text), text + " in " + cli.out());
         }
         assertTrue(cli.out().contains("max-snapshot-count: 64"), cli.out());

@@ -192,11 +192,9 @@ public final class ClusterModel {
         return labels.entrySet().stream()
                 .anyMatch(
                         label ->
-                                label.equals(Map.entry("engine", "tikv"))
-                                        ? !store.info().tiflash()
-                                        : store.info()
-                                                .label(label.getKey().toString())
-                                                .equals(label.getValue()));
+                                store.info()
+                                        .selectorLabel(label.getKey().toString())
+                                        .equals(label.getValue()));
     }
 
     private void limit(Store store, Object body) {

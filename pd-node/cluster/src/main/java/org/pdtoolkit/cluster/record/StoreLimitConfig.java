@@ -62,7 +62,7 @@ public final class StoreLimitConfig {
 
     /** Returns the default limit of a store that is Up. */
     public StoreLimit engineDefault(StoreInfo store) {
-        return store.label("engine").equals("tiflash") ? TIFLASH : defaultLimit;
+        return store.kind().holdsTiflashReplicas() ? TIFLASH : defaultLimit;
     }
 
     private StoreLimit implied(StoreInfo store) {

@@ -24,6 +24,7 @@ import org.pdtoolkit.schedule.cluster.DrainCheck;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.schedule.store.StoreKind;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 import org.pdtoolkit.wire.metapb.NodeState;
@@ -41,8 +42,6 @@ import org.pdtoolkit.wire.metapb.StoreState;
  * <p>Thread-safe; no method blocks.
  */
 public final class StoreChanges {
-
-    private static final String ENGINE = "engine";
 
     private final PdScheduling cluster;
     private final StoreDirectory stores;
@@ -247,7 +246,10 @@ public final class StoreChanges {
         Store store = known(id);
         List<StoreLabel> kept = store.getLabelsList();
         if (only) {
-            kept = kept.stream().filter(label -> label.getKey().equals(ENGINE)).toList();
+            kept =
+                    kept.stream()
+                            .filter(label -> label.getKey().equals(StoreKind.ENGINE_LABEL))
+                            .toList();
         }
         return labelled(state, store, StoreRegistration.mergedLabels(kept, added));
     }
@@ -345,9 +347,8 @@ public final class StoreChanges {
             boolean labelled =
                     store.getLabelsList().stream()
                             .anyMatch(label -> label.getValue().equals(labels.get(label.getKey())));
-            // TiKV sets no engine label, so treat a store without one as engine=tikv.
-            boolean tikv = StoreRecords.info(store).label(ENGINE).isEmpty();
-            if (labelled || (tikv && "tikv".equals(labels.get(ENGINE)))) {
+            String engine = StoreRecords.info(store).selectorLabel(StoreKind.ENGINE_LABEL);
+            if (labelled || engine.equals(labels.get(StoreKind.ENGINE_LABEL))) {
                 ids.add(store.getId());
             }
         }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
@@ -19,6 +18,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.store.RefusedStores.Refusal;
 import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.schedule.store.StoreKind;
 import org.pdtoolkit.units.PdRelease;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ClusterErrors;
@@ -37,10 +37,6 @@ import org.pdtoolkit.wire.metapb.StoreLabel;
  * <p>Thread-safe; no method blocks.
  */
 public final class StoreRegistration {
-    private static final String ENGINE = "engine";
-    private static final String TIFLASH = "tiflash";
-    private static final Set<String> ENGINES = Set.of("", "tikv", TIFLASH, "tiflash_compute");
-    private static final Set<String> ENGINE_LABELS = Set.of(ENGINE, "engine_role");
 
     private final PdScheduling cluster;
     private final StoreDirectory stores;
@@ -131,13 +127,15 @@ public final class StoreRegistration {
     }
 
     private static void checkEngine(Store store, ConfigDocument config, Settings settings) {
-        String engine = label(store, ENGINE);
-        if (!ENGINES.contains(engine) && config.clusterHas(PdRelease.Trait.CHECKS_ENGINE)) {
+        String engine = label(store, StoreKind.ENGINE_LABEL);
+        StoreKind kind = StoreKind.of(name -> label(store, name));
+        boolean known = engine.isEmpty() || engine.equals(kind.engine());
+        if (!known && config.clusterHas(PdRelease.Trait.CHECKS_ENGINE)) {
             throw new ApiException(
                     ClusterErrors.STORE_ENGINE,
                     '"' + engine.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
         }
-        if (engine.equals(TIFLASH) && !settings.enabled(Setting.ENABLE_PLACEMENT_RULES)) {
+        if (kind.holdsTiflashReplicas() && !settings.enabled(Setting.ENABLE_PLACEMENT_RULES)) {
             throw new ApiException(ClusterErrors.STORE_NEEDS_RULES);
         }
     }
@@ -253,7 +251,7 @@ public final class StoreRegistration {
             }
         }
         for (StoreLabel label : store.getLabelsList()) {
-            if (!ENGINE_LABELS.contains(label.getKey()) && !wanted.contains(label.getKey())) {
+            if (!StoreKind.LABELS.contains(label.getKey()) && !wanted.contains(label.getKey())) {
                 throw new ApiException(ClusterErrors.STORE_LABEL_UNKNOWN, label.getKey());
             }
         }

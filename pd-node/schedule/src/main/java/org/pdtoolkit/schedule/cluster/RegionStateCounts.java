@@ -181,7 +181,7 @@ public final class RegionStateCounts {
                             leaving[condition.ordinal()] += more;
                         }
                     }
-                    isolation[isolation(region)]++;
+                    isolation[Isolation.level(region, stores::get, labels)]++;
                 });
         Map<String, Integer> byLabel = new TreeMap<>();
         for (int i = 0; i < isolation.length; i++) {
@@ -196,25 +196,6 @@ public final class RegionStateCounts {
             named.put(condition, counts[condition.ordinal()]);
         }
         return named;
-    }
-
-    /**
-     * Returns the index of the highest-level location label that separates all the region's peers,
-     * or the number of labels if none does.
-     */
-    private int isolation(Region region) {
-        int last = 0;
-        for (int i = 0; i < region.peerCount() && !labels.isEmpty(); i++) {
-            Store one = stores.get(region.storeId(i));
-            for (int j = i + 1; j < region.peerCount() && one != null; j++) {
-                Store other = stores.get(region.storeId(j));
-                if (other != null) {
-                    int difference = Isolation.firstDifference(one, other, labels);
-                    last = difference < 0 ? labels.size() : Math.max(last, difference);
-                }
-            }
-        }
-        return last;
     }
 
     private boolean is(Condition condition, Region region) {

@@ -25,6 +25,7 @@ import org.pdtoolkit.schedule.region.RegionReader;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment.State;
+import org.pdtoolkit.schedule.store.StoreKind;
 
 /**
  * Predicts whether the checkers can complete a {@link ClusterChange}, and at what cost. Pass every
@@ -319,7 +320,7 @@ public final class Forecast {
             if (store.up()
                     && !now.silent()
                     && (now.assessment().is(State.UNHEARD) || now.stats().capacityBytes() == 0)
-                    && !store.info().tiflashCompute()) {
+                    && store.info().kind() != StoreKind.TIFLASH_COMPUTE) {
                 unheard.add(store.id());
             }
         }

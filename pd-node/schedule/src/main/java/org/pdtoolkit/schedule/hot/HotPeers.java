@@ -17,6 +17,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.RegionFlow;
 import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreKind;
 import org.pdtoolkit.schedule.store.StoreReadStats.PeerReads;
 import org.pdtoolkit.schedule.store.StoreStats;
 import org.pdtoolkit.schedule.store.StoreTable;
@@ -211,7 +212,7 @@ public final class HotPeers {
     public List<StoreLoad> peerLoads(Traffic traffic, Iterable<Store> selected) {
         List<StoreLoad> loads = new ArrayList<>();
         for (Store store : selected) {
-            if (store.removed() || store.info().tiflashCompute()) {
+            if (store.removed() || store.info().kind() == StoreKind.TIFLASH_COMPUTE) {
                 continue;
             }
             Loads all = rates(traffic, store);

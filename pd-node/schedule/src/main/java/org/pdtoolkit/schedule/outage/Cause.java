@@ -33,6 +33,7 @@ public enum Cause {
     DR_SWITCHING("%1$s would accept no writes until the stores have changed to async"),
     DR_CUT_OFF("%1$s would lose the quorum: dr-auto-sync has stopped replicating to %2$s"),
     LAST_TIFLASH_REPLICA("%1$s would lose the last available TiFlash replica"),
+    TIFLASH_STARTING("%1$s would keep no TiFlash replica that is known to take queries"),
     UNKNOWN_OPERATOR("%1$s cannot be checked: a running operator has an unknown kind of step"),
     NOT_REPORTED("%1$s cannot be checked: no heartbeat since the PD leader was elected"),
     KEY_RANGE_HOLE("%1$s cannot be checked: PD knows no region there");

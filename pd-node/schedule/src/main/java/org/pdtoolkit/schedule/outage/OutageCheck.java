@@ -27,6 +27,7 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.replication.DrState;
 import org.pdtoolkit.schedule.replication.SiteReplication;
 import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreKind;
 
 /**
  * Checks that every region stays available if a set of stores stops.
@@ -154,7 +155,7 @@ public final class OutageCheck extends RegionSink {
         boolean loses = false;
         boolean keeps = false;
         for (StoreHealth store : facts.stores()) {
-            if (store.info().tiflashCompute()) {
+            if (store.info().kind() == StoreKind.TIFLASH_COMPUTE) {
                 boolean stops = stopping.contains(store.id());
                 loses |= stops && !store.assessment().absent();
                 // A compute node's disk is only a cache.

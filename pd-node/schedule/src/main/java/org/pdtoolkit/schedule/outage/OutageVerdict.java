@@ -1,6 +1,7 @@
 package org.pdtoolkit.schedule.outage;
 
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -103,6 +104,42 @@ public record OutageVerdict(
             rest = rest.accepting(cause);
         }
         return rest;
+    }
+
+    /**
+     * Adds what only the status ports of TiFlash can tell. Call this on a verdict that has no
+     * {@link Cause#LAST_TIFLASH_REPLICA}.
+     *
+     * @param without the verdict for the same stores if the {@code starting} ones do not count
+     * @param starting why each store is not known to take queries, by id
+     */
+    public OutageVerdict withStartingTiflash(OutageVerdict without, Map<Long, String> starting) {
+        List<Problem> all = new ArrayList<>(problems);
+        for (Problem lost : without.problems) {
+            if (lost.is(Cause.LAST_TIFLASH_REPLICA)) {
+                String message =
+                        Cause.TIFLASH_STARTING.message(lost.count(), "")
+                                + ": "
+                                + String.join("; ", starting.values());
+                all.add(
+                        new Problem(
+                                Cause.TIFLASH_STARTING.word(),
+                                message,
+                                lost.count(),
+                                List.copyOf(starting.keySet()),
+                                lost.examples()));
+            }
+        }
+        return new OutageVerdict(
+                stores, regions, affected, all, unconfirmed, drState, needsAsync, warnings);
+    }
+
+    /** Returns this verdict with another warning. */
+    public OutageVerdict withWarning(String text) {
+        List<String> all = new ArrayList<>(warnings);
+        all.add(text);
+        return new OutageVerdict(
+                stores, regions, affected, problems, unconfirmed, drState, needsAsync, all);
     }
 
     /** Returns this verdict after all unconfirmed stores have sent a heartbeat. */

@@ -2,6 +2,8 @@ package org.pdtoolkit.schedule.rule;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongFunction;
+import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -32,6 +34,27 @@ public final class Isolation {
             }
         }
         return -1;
+    }
+
+    /**
+     * Returns the index of the highest-level label that separates all of a region's stores, or the
+     * number of labels if none does.
+     *
+     * @param stores returns null for a store that does not count
+     */
+    public static int level(Region region, LongFunction<Store> stores, List<String> labels) {
+        int last = 0;
+        for (int i = 0; i < region.peerCount() && !labels.isEmpty(); i++) {
+            Store one = stores.apply(region.storeId(i));
+            for (int j = i + 1; j < region.peerCount() && one != null; j++) {
+                Store other = stores.apply(region.storeId(j));
+                if (other != null) {
+                    int difference = firstDifference(one, other, labels);
+                    last = difference < 0 ? labels.size() : Math.max(last, difference);
+                }
+            }
+        }
+        return last;
     }
 
     /** Returns the isolation score of two stores. */

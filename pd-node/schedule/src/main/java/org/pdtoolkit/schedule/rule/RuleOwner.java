@@ -19,9 +19,9 @@ public record RuleOwner(String subject, String remedy) {
 
     /** Returns the owner of a rule, or empty for a rule that an administrator manages in PD. */
     public static Optional<RuleOwner> of(Rule.Key key) {
-        Matcher tiflash = TIFLASH.matcher(key.id());
-        if (key.groupId().equals("tiflash") && tiflash.matches()) {
-            String subject = "the TiFlash replicas of table " + tiflash.group(1);
+        Optional<String> table = tiflashTable(key);
+        if (table.isPresent()) {
+            String subject = "the TiFlash replicas of table " + table.get();
             return inSql(subject, "ALTER TABLE ... SET TIFLASH REPLICA");
         }
         Matcher restore = RESTORE.matcher(key.id());
@@ -30,6 +30,27 @@ public record RuleOwner(String subject, String remedy) {
             return Optional.of(new RuleOwner(subject, "stop " + subject + " in BR"));
         }
         return ofGroup(key.groupId());
+    }
+
+    /** Returns the id of the table whose TiFlash replicas a rule of TiDB places. */
+    public static Optional<String> tiflashTable(Rule.Key key) {
+        Matcher id = TIFLASH.matcher(key.id());
+        return key.groupId().equals("tiflash") && id.matches()
+                ? Optional.of(id.group(1))
+                : Optional.empty();
+    }
+
+    /** Returns the program that writes all rules of a group, or empty for any other group. */
+    public static Optional<String> programOf(String groupId) {
+        if (groupId.equals("tiflash") || groupId.startsWith("TiDB_")) {
+            return Optional.of("TiDB");
+        }
+        return groupId.equals("tidb-operator") ? Optional.of("TiDB Operator") : Optional.empty();
+    }
+
+    /** Returns whether BR added a rule for the duration of an online restore. */
+    public static boolean isOfRestore(Rule.Key key) {
+        return key.groupId().equals("pd") && RESTORE.matcher(key.id()).matches();
     }
 
     /** Returns the placement policy that all rules of a group were generated for. */

@@ -110,7 +110,7 @@ final class EvictSlowStore implements Scheduler {
      */
     private long slowDisk() {
         List<Store> slow =
-                EvictionState.serving(cluster).stream()
+                EvictionState.servingTikv(cluster).stream()
                         .filter(store -> cluster.assess(store).is(State.SLOW))
                         .toList();
         return slow.size() == 1 && slow.get(0).stats().slowScore() >= EVICT_SCORE

@@ -133,7 +133,7 @@ final class EvictSlowTrend implements Scheduler {
     }
 
     private List<Store> up() {
-        return EvictionState.serving(cluster);
+        return EvictionState.servingTikv(cluster);
     }
 
     private int half() {

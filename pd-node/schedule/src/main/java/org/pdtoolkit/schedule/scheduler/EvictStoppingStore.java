@@ -50,7 +50,7 @@ final class EvictStoppingStore implements Scheduler {
     public List<Operator> schedule(DiagnosisListener trail) {
         state.beginRound();
         List<Store> stopping =
-                EvictionState.serving(cluster).stream()
+                EvictionState.servingTikv(cluster).stream()
                         .filter(store -> store.stats().stopping())
                         .toList();
         if (stopping.size() == 1 && !EvictionState.isServing(cluster, evicted)) {

@@ -59,6 +59,11 @@ final class EvictionState {
                 .toList();
     }
 
+    /** Like {@link #serving}, but without TiFlash, which has no leaders to evict. */
+    static List<Store> servingTikv(Cluster cluster) {
+        return serving(cluster).stream().filter(store -> !store.info().tiflash()).toList();
+    }
+
     static boolean isServing(Cluster cluster, long storeId) {
         StoreAssessment store = cluster.assess(storeId);
         return !store.absent() && !store.is(State.LEAVING) && !store.is(State.MAINTENANCE);

@@ -71,12 +71,20 @@ public record StoreInfo(
                 lastHeartbeatNanos);
     }
 
-    public boolean tiflash() {
-        return label("engine").startsWith("tiflash");
+    public StoreKind kind() {
+        return StoreKind.of(this::label);
     }
 
-    /** Returns whether this is a TiFlash compute node, which holds no data. */
-    public boolean tiflashCompute() {
-        return label("engine").equals("tiflash_compute");
+    /** Returns whether this is any kind of TiFlash store. */
+    public boolean tiflash() {
+        return kind() != StoreKind.TIKV;
+    }
+
+    /** Like {@link #label}, for selecting stores: a store without an engine has engine=tikv. */
+    public String selectorLabel(String name) {
+        String value = label(name);
+        return value.isEmpty() && name.equalsIgnoreCase(StoreKind.ENGINE_LABEL)
+                ? StoreKind.TIKV.engine()
+                : value;
     }
 }

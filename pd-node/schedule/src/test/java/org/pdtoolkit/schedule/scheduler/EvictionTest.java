@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -20,6 +21,7 @@ import org.pdtoolkit.schedule.operator.TransferLeader;
 import org.pdtoolkit.schedule.scheduler.SchedulerRequestException.Problem;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.SlowTrend;
+import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 class EvictionTest {
@@ -189,6 +191,16 @@ class EvictionTest {
                 StoreFilter.check(crowd.cluster, crowd.store(1), Role.LEADER_TARGET, Priority.HIGH)
                         == null;
         assertEquals(expected.equals("none"), takes, "may store 1 get leaders?");
+    }
+
+    @Test
+    void aSlowTiflashStoreDoesNotBlockAnEviction() {
+        SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0, 0);
+        crowd.put(Fixture.region(1, "a", "b", "{1*,2}"), 10);
+        crowd.store(3).info(StoreInfo.of(3, "flash", Map.of("engine", "tiflash")));
+        slow(crowd, 1, 100, Map.of());
+        slow(crowd, 3, 100, Map.of());
+        assertNotEquals("none", crowd.first(evictSlow(crowd, Map.of())));
     }
 
     /**

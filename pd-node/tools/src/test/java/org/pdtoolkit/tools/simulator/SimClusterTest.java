@@ -464,4 +464,17 @@ class SimClusterTest {
         assertEquals(2, region.leader().getStoreId());
         assertEquals(1, world.stats.leadersMoved);
     }
+
+    @Test
+    void aRestartedTiflashTakesQueriesOnlyAfterItsStart() {
+        SimStore store = new SimStore(99, 99, 100_000);
+        store.tiflash = true;
+        store.startMillis = 15_000;
+        world.add(store);
+        world.stop(store, 1_000);
+        assertFalse(store.takesQueries(1_000));
+        world.restart(store, 2_000);
+        assertFalse(store.takesQueries(16_999));
+        assertTrue(store.takesQueries(17_000));
+    }
 }

@@ -65,6 +65,18 @@ public record Connection(
         return new Connection(endpoints, cacert, cert, key, timeout, credentials, other);
     }
 
+    /** Returns the URL of a status address of TiDB or TiFlash, which use TLS if PD does. */
+    public Endpoint component(String address) {
+        boolean tls = endpoints.stream().anyMatch(pd -> pd.base().startsWith("https:"));
+        String scheme = address.contains("://") ? "" : tls ? "https://" : "http://";
+        return Endpoint.parseList(scheme + address).get(0);
+    }
+
+    /** Returns a transport to such an address, with the TLS files but without the etcd user. */
+    public Transport toComponent(Endpoint server, Duration limit) {
+        return Transport.network(new Connection(List.of(server), cacert, cert, key, limit));
+    }
+
     /** Returns whether responses come from a debug bundle, so that waiting changes nothing. */
     public boolean isOffline() {
         return transport != null && transport.recordedAt().isPresent();

@@ -198,4 +198,9 @@ public final class Json {
             generator.writeString(tree.toString());
         }
     }
+
+    /** Returns an unsigned 64-bit number. */
+    public static Num unsigned(long value) {
+        return new Num(Long.toUnsignedString(value));
+    }
 }

@@ -1,6 +1,8 @@
 package org.pdtoolkit.ctl.keys;
 
 import java.io.ByteArrayOutputStream;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.schedule.region.EncodedKey;
 
 /**
  * TiKV's memcomparable byte encoding: groups of eight bytes, each followed by a marker byte that
@@ -13,14 +15,7 @@ public final class Memcomparable {
     private Memcomparable() {}
 
     public static byte[] encode(byte[] key) {
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        for (int from = 0; from <= key.length; from += GROUP) {
-            int count = Math.min(GROUP, key.length - from);
-            text.write(key, from, count);
-            text.write(new byte[GROUP - count], 0, GROUP - count);
-            text.write(FULL - (GROUP - count));
-        }
-        return text.toByteArray();
+        return EncodedKey.encode(Bytes.wrap(key)).toArray();
     }
 
     /**

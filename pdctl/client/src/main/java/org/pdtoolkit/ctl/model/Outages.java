@@ -7,13 +7,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.outage.Cause;
@@ -45,6 +48,9 @@ public final class Outages {
 
     /** TiKV reports an idle region once a minute. */
     static final long IDLE_REPORT_SECONDS = 65;
+
+    /** TiFlash waits at most 20 minutes for its regions before it takes queries. */
+    private static final long TIFLASH_START_SECONDS = 1_800;
 
     private final PdClient client;
     private final long startedNanos = System.nanoTime();
@@ -142,7 +148,7 @@ public final class Outages {
     /** Like {@link #okToStop}, but judges by the heartbeats so far and does not wait. */
     public OutageVerdict okToStopNow(Collection<Long> stores, Cause... accepted) {
         for (int retries = 0; ; retries++) {
-            OutageVerdict verdict = evaluate(stores);
+            OutageVerdict verdict = evaluate(stores, Set.of());
             for (OutageVerdict.Problem problem : verdict.problems()) {
                 if (problem.is(Cause.NO_SUCH_STORE)) {
                     throw new CtlException(
@@ -150,6 +156,11 @@ public final class Outages {
                             problem.message(),
                             "'pdctl store' lists the stores");
                 }
+            }
+            if (verdict.affected() > 0
+                    && !verdict.has(Cause.LAST_TIFLASH_REPLICA)
+                    && !List.of(accepted).contains(Cause.LAST_TIFLASH_REPLICA)) {
+                verdict = checkTiflash(verdict);
             }
             for (Cause cause : accepted) {
                 verdict = verdict.accepting(cause);
@@ -164,6 +175,37 @@ public final class Outages {
         }
     }
 
+    /** Before a TiFlash store stops, asks the others whether they take queries. */
+    private OutageVerdict checkTiflash(OutageVerdict verdict) {
+        Map<Long, StoreStatus> all =
+                firstStores == null ? StoreStatus.readAll(client) : firstStores.stores();
+        List<StoreStatus> others = new ArrayList<>(all.values());
+        others.removeIf(store -> !store.info().kind().holdsTiflashReplicas());
+        if (!others.removeIf(store -> verdict.stores().contains(store.id()))) {
+            return verdict;
+        }
+        others.removeIf(store -> store.isSilent() || store.isTombstone());
+        List<TiflashStatus> statuses =
+                ParallelReads.map(others, store -> TiflashStatus.read(client.connection(), store));
+        Map<Long, String> starting = new LinkedHashMap<>();
+        OutageVerdict warned = verdict;
+        for (int i = 0; i < others.size(); i++) {
+            TiflashStatus status = statuses.get(i);
+            long uptime = others.get(i).lastHeartbeatMillis() / 1_000 - others.get(i).startTime();
+            if (!status.known() && uptime > TIFLASH_START_SECONDS) {
+                warned =
+                        warned.withWarning(
+                                status.problem() + "; it counts, as it started long ago");
+            } else if (!status.problem().isEmpty()) {
+                starting.put(others.get(i).id(), status.problem());
+            }
+        }
+        return starting.isEmpty()
+                ? warned
+                : warned.withStartingTiflash(
+                        evaluate(verdict.stores(), starting.keySet()), starting);
+    }
+
     /** Returns the regions on a verdict's stores that would become unavailable. */
     public List<RegionRun> endangered(OutageVerdict verdict) {
         Set<Long> failing = new HashSet<>();
@@ -175,7 +217,7 @@ public final class Outages {
                         problem ->
                                 problem.examples()
                                         .forEach(example -> failing.add(example.region())));
-        OutageCheck check = new OutageCheck(facts(), verdict.stores(), 0);
+        OutageCheck check = new OutageCheck(facts(Set.of()), verdict.stores(), 0);
         check.onProblem(
                 (cause, region) -> {
                     if (verdict.has(cause) && !unknown.contains(cause)) {
@@ -202,7 +244,7 @@ public final class Outages {
             return computed;
         }
         List<String> keys = RegionStates.locationLabels(client);
-        ToleranceCheck check = new ToleranceCheck(facts(), keys);
+        ToleranceCheck check = new ToleranceCheck(facts(Set.of()), keys);
         scan(check);
         return check.result();
     }
@@ -214,19 +256,20 @@ public final class Outages {
         return computed == null ? null : OutageJson.tolerance(computed);
     }
 
-    private OutageVerdict evaluate(Collection<Long> stores) {
+    private OutageVerdict evaluate(Collection<Long> stores, Set<Long> notCounting) {
         if (firstStores == null && !client.connection().isOffline()) {
             String path =
                     "stores/ok-to-stop?heard_within_ms="
                             + elapsedMillis()
                             + parameters("store_id", stores)
+                            + parameters("may_stop", notCounting)
                             + parameters("may_stop", mayStop == null ? List.of() : mayStop);
             Object computed = client.jsonIfServed("check the stores", API + path);
             if (computed != null) {
                 return OutageJson.verdict(computed);
             }
         }
-        OutageCheck check = new OutageCheck(facts(), stores, 0);
+        OutageCheck check = new OutageCheck(facts(notCounting), stores, 0);
         scan(check);
         return check.verdict();
     }
@@ -245,15 +288,16 @@ public final class Outages {
         return Fields.items(get(what, path));
     }
 
-    private ClusterFacts facts() {
-        return OperatorSteps.facts(health(leaving()), list("the operators", "operators"))
+    private ClusterFacts facts(Set<Long> notCounting) {
+        return OperatorSteps.facts(health(leaving(notCounting)), list("the operators", "operators"))
                 .with(ReplicationStatus.read(client).mode(), () -> RuleJson.read(client));
     }
 
     /** Returns the stores that are shutting down or that are about to be restarted. */
-    private Set<Long> leaving() {
+    private Set<Long> leaving(Set<Long> notCounting) {
         List<String> schedulers = new ArrayList<>(List.of("evict-stopping-store-scheduler"));
         List<Long> stores = new ArrayList<>(mayStop == null ? List.of() : mayStop);
+        stores.addAll(notCounting);
         // pd-node's own verdict, which a bundle lacks, goes by maintenance instead of evictions.
         StoreMaintenance maintenance =
                 client.connection().isOffline() ? StoreMaintenance.of(client) : null;

@@ -162,7 +162,7 @@ public final class StoreBalance {
         double highest = Double.NEGATIVE_INFINITY;
         double lowest = Double.POSITIVE_INFINITY;
         for (Load store : stores) {
-            if (!store.label("engine").startsWith("tiflash") && !store.status.refusesLeaders()) {
+            if (!store.status.info().tiflash() && !store.status.refusesLeaders()) {
                 double margin = tolerance / Math.max(1e-6, store.number("leader_weight"));
                 highest = Math.max(highest, store.number("leader_score") - margin);
                 lowest = Math.min(lowest, store.number("leader_score") + margin);
@@ -285,17 +285,9 @@ public final class StoreBalance {
 
     private Stream<Pair> pairs() {
         return stores.stream()
-                .flatMap(
-                        source ->
-                                stores.stream()
-                                        .filter(
-                                                target ->
-                                                        target.id != source.id
-                                                                && target.label("engine")
-                                                                        .equals(
-                                                                                source.label(
-                                                                                        "engine")))
-                                        .map(target -> new Pair(source, target)));
+                .flatMap(source -> stores.stream().map(target -> new Pair(source, target)))
+                .filter(pair -> pair.source.id != pair.target.id)
+                .filter(pair -> pair.source.label("engine").equals(pair.target.label("engine")));
     }
 
     /** Returns true only if the source has a region whose peer the rules allow on the target. */

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.model;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -129,6 +130,11 @@ public record StoreLiveness(
         return states.keySet().stream().filter(id -> states.get(id) == state).toList();
     }
 
+    /** Like {@link #in}, but without TiFlash, which holds no voters. */
+    public List<Long> tikvIn(State state) {
+        return in(state).stream().filter(id -> !get(id).info().tiflash()).toList();
+    }
+
     /** Returns whether a store is silent, a tombstone, or not known to PD at all. */
     public boolean dead(long store) {
         State state = states.get(store);
@@ -136,14 +142,14 @@ public record StoreLiveness(
     }
 
     /**
-     * Returns whether no store is heard at all. The stores may then run and serve, but have lost
+     * Returns whether no TiKV store is heard. The stores may then run and serve, but have lost
      * their way to PD, so nothing is known about their regions.
      */
     public boolean allSilent() {
-        return !in(State.SILENT).isEmpty()
-                && in(State.LIVE).isEmpty()
-                && in(State.UNKNOWN).isEmpty()
-                && lockedOut().isEmpty()
+        return !tikvIn(State.SILENT).isEmpty()
+                && tikvIn(State.LIVE).isEmpty()
+                && tikvIn(State.UNKNOWN).isEmpty()
+                && Collections.disjoint(lockedOut(), tikvIn(State.SILENT))
                 && unregistered.ids().isEmpty();
     }
 

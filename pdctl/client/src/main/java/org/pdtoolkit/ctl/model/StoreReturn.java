@@ -20,6 +20,7 @@ public final class StoreReturn {
     private final List<Long> stores;
     private final Map<Long, Long> previousStarts;
     private final Map<Long, Sighting> firstSeen = new HashMap<>();
+    private boolean acceptsUnknown;
 
     /**
      * Creates the condition.
@@ -35,6 +36,12 @@ public final class StoreReturn {
         this.maintenance = maintenance;
         this.stores = stores;
         this.previousStarts = previousStarts;
+    }
+
+    /** Sets whether a TiFlash store counts as back if its status cannot be read. */
+    public StoreReturn acceptingUnknownTiflash(boolean accept) {
+        acceptsUnknown = accept;
+        return this;
     }
 
     /** Returns why the first store is not back, or an empty string if all are. */
@@ -71,6 +78,10 @@ public final class StoreReturn {
         if (store.lastHeartbeat() <= first.lastHeartbeat()) {
             return store.name() + " has not sent a new heartbeat yet";
         }
-        return store.isBusy() ? store.name() + " is busy applying logs" : "";
+        if (store.isBusy() || !store.info().tiflash()) {
+            return store.isBusy() ? store.name() + " is busy applying logs" : "";
+        }
+        TiflashStatus status = TiflashStatus.read(client.connection(), store);
+        return status.known() || !acceptsUnknown ? status.problem() : "";
     }
 }

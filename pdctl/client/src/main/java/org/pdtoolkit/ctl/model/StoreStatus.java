@@ -16,6 +16,7 @@ import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.schedule.store.StoreKind;
 
 /**
  * One item of PD's store list.
@@ -27,7 +28,7 @@ public record StoreStatus(Object item) {
     public static final String PATH = "/pd/api/v1/stores?state=0&state=1&state=2";
 
     /** The labels that only the store itself sets. */
-    public static final Set<String> RESERVED_LABELS = Set.of("engine", "engine_role");
+    public static final Set<String> RESERVED_LABELS = StoreKind.LABELS;
 
     static final String STATE = "state_name";
 
@@ -79,7 +80,7 @@ public record StoreStatus(Object item) {
 
     /** Returns a store id as a JSON number. */
     public static Json.Num json(long id) {
-        return new Json.Num(Long.toUnsignedString(id));
+        return Json.unsigned(id);
     }
 
     public long id() {
@@ -222,6 +223,12 @@ public record StoreStatus(Object item) {
 
     public String state() {
         return Fields.textOrEmpty(meta(), STATE);
+    }
+
+    /** Returns this store, and throws if the response lacks its state. */
+    public StoreStatus requireState() {
+        Fields.text(meta(), STATE);
+        return this;
     }
 
     /** Returns the JSON of the stored record, for output that repeats its fields. */

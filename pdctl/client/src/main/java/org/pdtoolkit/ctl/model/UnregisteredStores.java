@@ -31,7 +31,8 @@ public record UnregisteredStores(
                     + " its store_id when it starts. If one has the address"
                     + " of a store that was removed after the backup, first run 'pdctl store"
                     + " delete --destroyed' for the removed store. Stop a store that was"
-                    + " removed on purpose";
+                    + " removed on purpose. Restart TiFlash write nodes first: TiFlash"
+                    + " deletes the data in S3 of a store that PD does not list";
 
     private static final String FIELD = "unregistered_stores";
 

@@ -101,9 +101,7 @@ final class StatusPort implements Schema {
     StatusPort(Connection pd, Endpoint server, Duration timeout) {
         this.server = server;
         this.timeout = timeout;
-        transport =
-                Transport.network(
-                        new Connection(List.of(server), pd.cacert(), pd.cert(), pd.key(), timeout));
+        transport = pd.toComponent(server, timeout);
     }
 
     /** Throws unless the server responds as a running TiDB does. */

@@ -180,7 +180,7 @@ public final class Tidb {
                 first(
                         addresses,
                         address -> {
-                            Endpoint endpoint = endpoint(address);
+                            Endpoint endpoint = connection.component(address);
                             new StatusPort(connection, endpoint, timeout).check();
                             return endpoint;
                         },
@@ -209,15 +209,6 @@ public final class Tidb {
     }
 
     /** Returns the URL of an address. TiDB uses TLS on its status port if it does so towards PD. */
-    private Endpoint endpoint(String address) {
-        boolean tls =
-                connection.endpoints().stream().anyMatch(pd -> pd.base().startsWith("https:"));
-        return Endpoint.parseList(
-                        address.contains("://")
-                                ? address
-                                : (tls ? "https://" : "http://") + address)
-                .get(0);
-    }
 
     /** Returns the first result. Threads also bound a name lookup, which has no timeout. */
     private static <T, R> R first(

@@ -118,13 +118,13 @@ final class AffinityCommand {
         List<Json.Num> stores =
                 Arrays.stream(voters.split(","))
                         .filter(text -> !text.isBlank())
-                        .map(text -> number(store(text, "--voters")))
+                        .map(text -> Json.unsigned(store(text, "--voters")))
                         .toList();
         if (stores.isEmpty()) {
             throw CtlException.usage("voters is required", "for example: " + UPDATE);
         }
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("leader_store_id", number(leader));
+        body.put("leader_store_id", Json.unsigned(leader));
         body.put("voter_store_ids", stores);
         Request request =
                 new Request(
@@ -134,9 +134,5 @@ final class AffinityCommand {
                         Json.compact(body));
         Object placed = Json.parse(call.client().call(request).body());
         call.show(View.body(Json.pretty(placed)));
-    }
-
-    private static Json.Num number(long id) {
-        return new Json.Num(Long.toUnsignedString(id));
     }
 }

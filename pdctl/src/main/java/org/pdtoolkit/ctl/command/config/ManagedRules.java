@@ -17,6 +17,7 @@ import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleGroup;
+import org.pdtoolkit.schedule.rule.RuleOwner;
 import org.pdtoolkit.schedule.rule.RuleSet;
 
 /** The placement rules that a settings file may hold, and their JSON form. */
@@ -25,17 +26,7 @@ final class ManagedRules {
 
     private ManagedRules() {}
 
-    /** Returns whether TiDB writes a group, for TiFlash replicas or for placement policies. */
-    static boolean belongsToTidb(String group) {
-        return group.equals("tiflash") || group.startsWith("TiDB_");
-    }
-
-    /** Returns whether BR added a rule for the duration of an online restore. */
-    static boolean belongsToBr(Rule.Key key) {
-        return key.groupId().equals("pd") && key.id().matches("restore-t\\d+");
-    }
-
-    /** Reads the groups that are not TiDB's. Its own may be huge, and are skipped in the stream. */
+    /** Reads the groups that no program owns. TiDB's may be huge, and are skipped in the stream. */
     static RuleSet read(PdClient client) {
         Map<Rule.Key, Rule> rules = new TreeMap<>();
         Map<String, RuleGroup> groups = new TreeMap<>();
@@ -63,7 +54,7 @@ final class ManagedRules {
         for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
             if (parser.nextToken() != JsonToken.START_ARRAY) {
                 bundle.put(field, tree(parser));
-            } else if (belongsToTidb(Json.text(bundle, "group_id"))) {
+            } else if (RuleOwner.programOf(Json.text(bundle, "group_id")).isPresent()) {
                 parser.skipChildren();
             } else {
                 while (parser.nextToken() == JsonToken.START_OBJECT) {
@@ -74,7 +65,7 @@ final class ManagedRules {
             }
         }
         String id = Json.text(bundle, "group_id");
-        if (!belongsToTidb(id)) {
+        if (RuleOwner.programOf(id).isEmpty()) {
             boolean override = Json.text(bundle, "group_override").equals("true");
             long index = Long.parseLong(bundle.getOrDefault("group_index", 0).toString());
             groups.put(id, new RuleGroup(id, index, override));

@@ -22,6 +22,7 @@ import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleGroup;
 import org.pdtoolkit.schedule.rule.RuleInput;
+import org.pdtoolkit.schedule.rule.RuleOwner;
 import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
@@ -156,11 +157,14 @@ final class PlacementChanges {
         } else if (first != null) {
             String message = "group " + id + " appears twice, first in line " + first.line();
             file.mistake(entry, message, "merge the two");
-        } else if (ManagedRules.belongsToTidb(id)) {
+        } else if (RuleOwner.programOf(id).isPresent()) {
             file.mistake(
                     entry,
-                    "TiDB owns the rule group " + id + ", so it cannot be in a settings file",
-                    "remove the group; SQL sets placement policies and TiFlash replicas");
+                    RuleOwner.programOf(id).orElseThrow()
+                            + " owns the rule group "
+                            + id
+                            + ", so it cannot be in a settings file",
+                    "remove the group; SQL or the operator's resources set these rules");
         } else {
             RuleGroup old = current.groupOrDefault(id);
             Object index = file.typed(fields.get(INDEX), INDEX, ValueType.INTEGER);
@@ -198,7 +202,7 @@ final class PlacementChanges {
         if (first != null) {
             String message = name(key) + " appears twice, first in line " + first.line();
             file.mistake(entry, message, "give each its own id, or remove one");
-        } else if (ManagedRules.belongsToBr(key)) {
+        } else if (RuleOwner.isOfRestore(key)) {
             file.mistake(entry, "BR owns " + name(key) + " during a restore", "remove the rule");
         } else if (!fields.containsKey("count")) {
             file.mistake(
@@ -274,7 +278,7 @@ final class PlacementChanges {
         }
         for (Rule rule : current.all()) {
             if (!ruleSources.containsKey(rule.key())
-                    && !ManagedRules.belongsToBr(rule.key())
+                    && !RuleOwner.isOfRestore(rule.key())
                     && plan.prunes(name(rule.key()), ManagedRules.fields(rule))) {
                 edits.put(rule.key(), null);
             }

@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
  * Validates the settings of PD's configuration in a file, and plans their changes. The checks are
@@ -230,11 +231,7 @@ final class SettingChanges {
         if (rules != null
                 && !willBeOn(Setting.ENABLE_PLACEMENT_RULES)
                 && live.stores().values().stream()
-                        .anyMatch(
-                                store ->
-                                        store.labels()
-                                                .getOrDefault("engine", "")
-                                                .startsWith("tiflash"))) {
+                        .anyMatch(store -> StoreInfo.of(0, "", store.labels()).tiflash())) {
             plan.obstacle(
                     rules,
                     "placement rules cannot be disabled while the cluster has TiFlash stores",

@@ -33,8 +33,8 @@ final class SettingsCommands {
                         "The file has the settings, placement rules, schedulers, and the labels,"
                                 + " limits and weights of the stores. An unchanged cluster gives"
                                 + " the same bytes.",
-                        "It leaves out the rules of TiDB, TiFlash and BR, temporary values, and"
-                                + " schedulers that act on given stores or keys, such as"
+                        "It leaves out the rules of TiDB, its operator and BR, temporary values,"
+                                + " and schedulers that act on given stores or keys, such as"
                                 + " evict-leader-scheduler.")
                 .example("pdctl config export --out cluster.yaml");
     }

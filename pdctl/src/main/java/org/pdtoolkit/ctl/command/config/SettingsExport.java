@@ -17,6 +17,7 @@ import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleGroup;
+import org.pdtoolkit.schedule.rule.RuleOwner;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 
@@ -83,7 +84,7 @@ final class SettingsExport implements View {
         fields.put(
                 "rules",
                 live.rules().ofGroup(group.id()).stream()
-                        .filter(rule -> !ManagedRules.belongsToBr(rule.key()))
+                        .filter(rule -> !RuleOwner.isOfRestore(rule.key()))
                         .map(this::rule)
                         .toList());
         return fields;

@@ -90,6 +90,7 @@ public final class DoctorCommand {
             report.attempt(
                     ToleranceChecks.TOLERANCE,
                     () -> new ToleranceChecks(cluster, stores, commands, report).run(call::note));
+            report.attempt(TiflashChecks.CHECK, () -> TiflashChecks.run(cluster, stores, report));
         }
         new StoreChecks(cluster, stores, commands, report).run(regions.allHaveQuorum());
         report.attempt(SiteChecks.CHECK, new SiteChecks(cluster, stores, commands, report)::run);

@@ -64,7 +64,7 @@ final class EvictionChecks {
                     "it is slowing down",
                     "check the disk of that host; leaders return after it has recovered");
         }
-        for (long id : stores.in(StoreLiveness.State.LIVE)) {
+        for (long id : stores.tikvIn(StoreLiveness.State.LIVE)) {
             if (slowScore(id) >= SLOW_SCORE && !evictedAsSlow.contains(id)) {
                 report.warning(
                         CHECK,

@@ -198,7 +198,7 @@ final class RegionChecks {
                             "the explanation of a region",
                             "explain/region/" + Long.toUnsignedString(region)));
         }
-        int live = stores.in(StoreLiveness.State.LIVE).size();
+        int live = stores.tikvIn(StoreLiveness.State.LIVE).size();
         if (!obstacles.isEmpty()) {
             obstacles.warn(
                     report,

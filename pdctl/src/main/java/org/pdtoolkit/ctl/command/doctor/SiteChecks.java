@@ -61,7 +61,7 @@ record SiteChecks(
                         .filter(StoreMaintenance.Entry::holdsAsync)
                         .map(StoreMaintenance.Entry::store)
                         .toList();
-        List<Long> silent = stores.in(StoreLiveness.State.SILENT);
+        List<Long> silent = stores.tikvIn(StoreLiveness.State.SILENT);
         if (!holding.isEmpty()) {
             return "when the work is done, end the maintenance of " + Words.stores(holding);
         }

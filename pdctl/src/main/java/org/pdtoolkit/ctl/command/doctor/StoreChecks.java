@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.command.doctor;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -53,7 +54,9 @@ final class StoreChecks {
         if (stores.allSilent()) {
             report.failed(
                     STORES,
-                    "no heartbeats from any store, which suggests that they cannot reach PD: "
+                    "no heartbeats from any "
+                            + (stores.in(State.LIVE).isEmpty() ? "" : "TiKV ")
+                            + "store, which suggests that they cannot reach PD: "
                             + Words.stores(stores.in(State.SILENT)),
                     StoreLiveness.ALL_SILENT_STEP);
         } else {
@@ -136,18 +139,20 @@ final class StoreChecks {
         return silent.stream().filter(id -> !planned.contains(id)).toList();
     }
 
-    private void reportSilent(List<Long> silent, int up, boolean regionsHaveQuorum) {
+    private void reportSilent(List<Long> silent, boolean regionsHaveQuorum) {
         String finding =
                 "no heartbeats from "
                         + Words.stores(silent)
                         + (silent.size() == 1 ? " at " + stores.get(silent.get(0)).address() : "");
         String start = "start " + Words.stores(silent);
+        long up = stores.tikvIn(State.LIVE).stream().filter(id -> !isOffline(id)).count();
         if (!regionsHaveQuorum) {
             report.failed(
                     STORES,
                     finding,
                     start + "; do not delete a store while regions may lack a quorum");
-        } else if (up < cluster.maxReplicas()) {
+        } else if (up < cluster.maxReplicas()
+                && !Collections.disjoint(silent, stores.tikvIn(State.SILENT))) {
             report.failed(
                     STORES,
                     finding,
@@ -183,7 +188,7 @@ final class StoreChecks {
         List<Long> silent = withoutPlannedStops(stopped, regionsHaveQuorum);
         int up = staying(State.LIVE).size();
         if (!silent.isEmpty()) {
-            reportSilent(silent, up, regionsHaveQuorum);
+            reportSilent(silent, regionsHaveQuorum);
         }
         List<Long> returning =
                 staying(State.LIVE).stream()

@@ -62,7 +62,7 @@ final class ToleranceChecks {
                 misplaced = level;
             }
         }
-        List<Long> silent = stores.in(StoreLiveness.State.SILENT);
+        List<Long> silent = stores.tikvIn(StoreLiveness.State.SILENT);
         if (tolerance.unavailable() > 0 || (anyStoreIsCritical && !silent.isEmpty())) {
             report.warning(
                     TOLERANCE,

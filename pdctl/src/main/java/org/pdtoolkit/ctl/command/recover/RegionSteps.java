@@ -75,8 +75,9 @@ record RegionSteps(
                 && progress.state() != RecoveryProgress.State.RUNNING) {
             plan.found(
                     Situation.REGIONS_UNCONFIRMED,
-                    "No store sends heartbeats. The stores may run and serve, but cannot reach"
-                            + " PD.");
+                    (quorum.stores().in(StoreLiveness.State.LIVE).isEmpty() ? "No" : "No TiKV")
+                            + " store sends heartbeats. The stores may run and serve, but cannot"
+                            + " reach PD.");
             plan.step(
                     State.NEXT,
                     "To lose nothing, "
@@ -86,6 +87,10 @@ record RegionSteps(
             return;
         }
         RegionVerdict verdict = RegionVerdict.decide(facts());
+        if (quorum.stores().tikvIn(StoreLiveness.State.LIVE).isEmpty()) {
+            // Only a TiKV store can lead a recovered region.
+            verdict = new RegionVerdict(verdict.action(), List.of());
+        }
         switch (verdict.action()) {
             case WAIT_FOR_RECOVERY -> {
                 plan.found(Situation.REGION_QUORUM_LOST, "Unsafe recovery is running.");
@@ -196,6 +201,10 @@ record RegionSteps(
             plan.step(
                     State.WAITING,
                     "The new PD leader is waiting for the other stores' heartbeats.");
+            return;
+        }
+        if (quorum.stores().tikvIn(StoreLiveness.State.LIVE).isEmpty()) {
+            plan.step(State.OTHERWISE, "Unsafe recovery needs a running TiKV store; add one.");
             return;
         }
         plan.step(

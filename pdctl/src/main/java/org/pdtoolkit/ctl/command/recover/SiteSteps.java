@@ -39,7 +39,7 @@ final class SiteSteps {
             return;
         }
         StoreLiveness stores = regions.quorum().stores();
-        if (stores.in(StoreLiveness.State.SILENT).isEmpty() || !regions.quorum().settled()) {
+        if (stores.tikvIn(StoreLiveness.State.SILENT).isEmpty() || !regions.quorum().settled()) {
             if (mode.degraded()) {
                 plan.warn(status.summary() + ".");
             } else {

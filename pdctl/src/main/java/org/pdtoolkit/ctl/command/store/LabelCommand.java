@@ -1,6 +1,9 @@
 package org.pdtoolkit.ctl.command.store;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +17,8 @@ import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.rule.Isolation;
+import org.pdtoolkit.schedule.store.Store;
 
 /** {@code label}: lists store labels and the isolation level of regions. */
 public final class LabelCommand {
@@ -68,27 +73,30 @@ public final class LabelCommand {
     }
 
     private static void isolation(Invocation call) {
-        List<StoreStatus> stores = StoreStatus.readListed(call.client());
+        Map<Long, Store> stores = new HashMap<>();
+        StoreStatus.readListed(call.client())
+                .forEach(one -> stores.put(one.id(), new Store(one.info())));
+        stores.values().removeIf(store -> store.info().tiflash());
         List<Region> regions =
                 RegionScan.list(call.client().get("get the regions", "/pd/api/v1/regions").body());
         Object settings =
                 call.client().json("get the configuration", "/pd/api/v1/config/replicate");
-        IsolationLevels isolation =
-                new IsolationLevels(Json.text(settings, "location-labels"), stores);
+        String text = Json.text(settings, "location-labels");
+        List<String> keys = text.isEmpty() ? List.of() : List.of(text.split(","));
         String only = call.arguments().isEmpty() ? "" : call.argument(0);
         Map<String, Object> counts = new TreeMap<>();
-        List<Object[]> byRegion = new ArrayList<>();
+        Map<String, Object> labels = new TreeMap<>(Comparator.comparing(BigInteger::new));
         for (Region region : regions) {
-            String label = isolation.of(region);
+            int level = Isolation.level(region, stores::get, keys);
+            boolean known =
+                    region.peers().stream().anyMatch(peer -> stores.containsKey(peer.storeId()));
+            String label = known && level < keys.size() ? keys.get(level) : "none";
             if (only.isEmpty() || only.equals(label)) {
                 counts.merge(label, 1, (a, b) -> (Integer) a + (Integer) b);
-                byRegion.add(new Object[] {region.id(), label});
+                labels.put(Long.toUnsignedString(region.id()), label);
             }
         }
-        byRegion.sort((a, b) -> Long.compareUnsigned((Long) a[0], (Long) b[0]));
-        Map<String, Object> labels = new LinkedHashMap<>();
-        byRegion.forEach(entry -> labels.put(entry[0].toString(), entry[1]));
-        call.show(new IsolationView(counts, labels));
+        call.show(new IsolationView(counts, new LinkedHashMap<>(labels)));
     }
 
     private record IsolationView(Map<String, Object> counts, Map<String, Object> regions)

@@ -59,6 +59,7 @@ final class MaintenanceSteps {
                     Cause.DOWN_PEER,
                     Cause.STORE_CATCHING_UP,
                     Cause.PENDING_PEER,
+                    Cause.TIFLASH_STARTING,
                     Cause.OPERATOR,
                     Cause.DR_WAITING,
                     Cause.DR_SWITCHING,
@@ -207,7 +208,7 @@ final class MaintenanceSteps {
         if (status.mode().is(DrState.ASYNC)
                 && (maintenance.list().values().stream().anyMatch(Entry::holdsAsync)
                         || StoreStatus.readAll(client).values().stream()
-                                .anyMatch(store -> store.isSilent() && !store.isTombstone()))) {
+                                .anyMatch(store -> store.isSilent() && !store.info().tiflash()))) {
             warn(status.summary() + "; other stores are down or in maintenance");
         } else if (status.mode().degraded()) {
             return status.summary();
@@ -346,7 +347,10 @@ final class MaintenanceSteps {
 
     /** Waits until the stores run and have caught up. See {@link StoreReturn}. */
     void awaitReturn(List<Long> stores, Map<Long, Long> previousStarts) {
-        await(new StoreReturn(client, maintenance, stores, previousStarts)::missing);
+        await(
+                new StoreReturn(client, maintenance, stores, previousStarts)
+                                .acceptingUnknownTiflash(call.flag(StoreSelection.ALLOW_TIFLASH))
+                        ::missing);
     }
 
     void end(List<Long> stores) {

@@ -152,6 +152,11 @@ final class OkToStopCommand {
             case LAST_TIFLASH_REPLICA ->
                     "add a TiFlash replica, or accept that TiFlash queries fail: "
                             + StoreSelection.ALLOW_TIFLASH;
+            case TIFLASH_STARTING ->
+                    "wait until "
+                            + others
+                            + " takes queries, or pass "
+                            + StoreSelection.ALLOW_TIFLASH;
             case STORE_UNKNOWN, NOT_REPORTED, KEY_RANGE_HOLE ->
                     "try again in a minute; if nothing changes, run 'pdctl doctor'";
         };

@@ -15,6 +15,7 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.RestartLease;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreStatus;
+import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
@@ -151,7 +152,9 @@ final class RollingRestart {
             throw e.exit() == ExitCode.UNKNOWN_OUTCOME
                     ? e.withHint(
                             "check the store's log and that the command"
-                                    + " restarts this store, or raise --wait")
+                                    + " restarts this store, or raise --wait. "
+                                    + StoreSelection.ALLOW_TIFLASH
+                                    + " accepts a TiFlash whose status cannot be read")
                     : e;
         }
         steps.end(ids(group));
@@ -203,6 +206,10 @@ final class RollingRestart {
         item.put("store_id", StoreStatus.json(store.id()));
         item.put("address", store.address());
         item.put("result", result);
+        // A further field would change the default columns of CSV and TSV, which are stable.
+        if (call.settings().format() != Format.CSV && call.settings().format() != Format.TSV) {
+            item.put("engine", store.info().kind().engine());
+        }
         results.add(item);
         return item;
     }
@@ -213,16 +220,12 @@ final class RollingRestart {
     }
 
     private static Table table(Object tree) {
-        List<List<String>> rows = new ArrayList<>();
-        for (Object item : Json.list(tree, "stores")) {
-            rows.add(
-                    List.of(
-                            Json.text(item, "step"),
-                            Json.text(item, "store_id"),
-                            Json.text(item, "address"),
-                            Json.text(item, "result")));
-        }
-        return new Table(List.of("STEP", "ID", "ADDRESS", "RESULT"), rows);
+        List<String> fields = List.of("step", "store_id", "address", "result", "engine");
+        return new Table(
+                List.of("STEP", "ID", "ADDRESS", "RESULT", "ENGINE"),
+                Json.list(tree, "stores").stream()
+                        .map(item -> fields.stream().map(name -> Json.text(item, name)).toList())
+                        .toList());
     }
 
     private static List<Long> ids(List<StoreStatus> stores) {

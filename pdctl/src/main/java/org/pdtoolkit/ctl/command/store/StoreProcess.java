@@ -64,6 +64,7 @@ final class StoreProcess implements AutoCloseable {
         environment.keySet().removeIf(variable -> variable.startsWith(LABEL));
         environment.put("STORE_ID", Long.toUnsignedString(store.id()));
         environment.put("STORE_ADDRESS", store.address());
+        environment.put("STORE_ENGINE", store.info().kind().engine());
         environment.put(
                 "STORE_HOST",
                 store.address().replaceFirst(":[0-9]+$", "").replaceFirst("^\\[(.*)]$", "$1"));

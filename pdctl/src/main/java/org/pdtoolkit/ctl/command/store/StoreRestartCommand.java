@@ -27,7 +27,8 @@ final class StoreRestartCommand {
     private static final String BY = "--by";
     private static final String RESUME = "--resume";
     private static final String EXAMPLE =
-            "pdctl store restart --exec 'ssh -- \"$STORE_HOST\" systemctl restart tikv'";
+            "pdctl store restart --label engine=tikv"
+                    + " --exec 'ssh -- \"$STORE_HOST\" systemctl restart tikv'";
 
     private StoreRestartCommand() {}
 
@@ -51,10 +52,10 @@ final class StoreRestartCommand {
         return Confirmation.flag(MaintenanceSteps.addFlags(node))
                 .about(
                         "Runs COMMAND for each given store, or for all, during a"
-                                + " maintenance, with STORE_ID, STORE_ADDRESS, STORE_HOST and"
-                                + " STORE_LABEL_<KEY> set. The store must get a new start time"
-                                + " and catch up. A failure or Ctrl-C stops the restart and ends"
-                                + " its maintenance.")
+                                + " maintenance, with STORE_ID, STORE_ADDRESS, STORE_HOST,"
+                                + " STORE_ENGINE and STORE_LABEL_<KEY> set. The store must get a"
+                                + " new start time and catch up, and TiFlash must take queries. A"
+                                + " failure or Ctrl-C stops the restart and ends its maintenance.")
                 .example(EXAMPLE);
     }
 
@@ -83,6 +84,14 @@ final class StoreRestartCommand {
             RollingRestart restart = new RollingRestart(call, steps, journal, limit);
             restart.requireNoOtherMaintenance(stores);
             steps.noteLimits();
+            if (stores.stream().map(store -> store.info().tiflash()).distinct().count() > 1
+                    && !call.option(EXEC).contains("ENGINE")) {
+                call.session()
+                        .console()
+                        .note(
+                                "warning: the command runs for both TiKV and TiFlash; use"
+                                        + " $STORE_ENGINE in it, or --label engine=tikv");
+            }
             if (call.isDryRun()) {
                 restart.preview(groups);
                 return;

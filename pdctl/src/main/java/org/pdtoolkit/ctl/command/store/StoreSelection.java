@@ -96,12 +96,15 @@ final class StoreSelection {
     /** Compares labels as PD compares locations, ignoring case. */
     static boolean has(StoreInfo store, List<Map.Entry<String, String>> labels) {
         return labels.stream()
-                .allMatch(label -> store.label(label.getKey()).equalsIgnoreCase(label.getValue()));
+                .allMatch(
+                        label ->
+                                store.selectorLabel(label.getKey())
+                                        .equalsIgnoreCase(label.getValue()));
     }
 
     private static CtlException noMatch(String selector, String key, List<StoreInfo> stores) {
         SortedSet<String> values = new TreeSet<>();
-        stores.forEach(store -> values.add(store.label(key)));
+        stores.forEach(store -> values.add(store.selectorLabel(key)));
         values.remove("");
         return new CtlException(
                 ExitCode.NOT_FOUND,

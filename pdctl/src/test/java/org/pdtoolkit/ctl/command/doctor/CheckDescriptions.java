@@ -145,6 +145,8 @@ public final class CheckDescriptions {
                 "space",
                 "Fails if a store's disk is full. Warns if its usage is above"
                         + " low-space-ratio.");
+        add("tiflash", "Fails if a region of a table with TiFlash replicas has none available.");
+
         add("scale-in", "Warns if the removal of a store is stuck or makes no progress.");
         add(
                 "sites",

@@ -25,6 +25,7 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.RequestPattern;
 import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.schedule.store.StoreKind;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.RequestErrors;
 
@@ -35,7 +36,7 @@ import org.pdtoolkit.wire.RequestErrors;
 public final class StoreEndpoints implements HttpEndpoints {
     private static final Set<String> STATE_NAMES =
             Set.of("up", "offline", "tombstone", "down", "disconnected");
-    private static final String ENGINE = "engine";
+    private static final String ENGINE = StoreKind.ENGINE_LABEL;
 
     private final PdCluster pdCluster;
     private final StoreQueries stores;

@@ -1,0 +1,50 @@
+package org.pdtoolkit.ctl.command.doctor;
+
+import java.util.List;
+import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.model.Fields;
+import org.pdtoolkit.ctl.model.RegionScan;
+import org.pdtoolkit.ctl.model.RuleJson;
+import org.pdtoolkit.ctl.model.StoreLiveness;
+import org.pdtoolkit.ctl.text.Words;
+import org.pdtoolkit.schedule.outage.TiflashLosses;
+import org.pdtoolkit.schedule.rule.Rule;
+
+/** Checks that every table with TiFlash replicas still has one. */
+final class TiflashChecks {
+    static final String CHECK = "tiflash";
+    private static final int NAMED_MAX = 10;
+
+    private TiflashChecks() {}
+
+    static void run(ClusterView cluster, StoreLiveness stores, CheckReport report) {
+        List<Long> all =
+                stores.states().keySet().stream()
+                        .filter(id -> stores.get(id).info().kind().holdsTiflashReplicas())
+                        .toList();
+        List<Long> dead = all.stream().filter(stores::dead).toList();
+        if (!all.isEmpty() && dead.isEmpty()) {
+            report.ok(CHECK, "no TiFlash store is down");
+            return;
+        }
+        String path = "config/rules" + (cluster.connection().isOffline() ? "" : "/group/tiflash");
+        boolean ruled = ClusterConfig.placementRulesEnabled(cluster.replication());
+        List<Rule> rules =
+                Fields.items(ruled ? cluster.find("the placement rules", path) : null).stream()
+                        .map(rule -> RuleJson.input("", rule).stored())
+                        .toList();
+        TiflashLosses losses = new TiflashLosses(rules, all, dead);
+        RegionScan.onStores(cluster.client(), losses.storesToScan(), losses::add);
+        if (!losses.tables().isEmpty()) {
+            report.failed(
+                    CHECK,
+                    "rows have lost all their TiFlash replicas in table "
+                            + Words.first(losses.tables(), NAMED_MAX)
+                            + "; queries that need TiFlash fail",
+                    "start or add a TiFlash store, or run ALTER TABLE ... SET TIFLASH REPLICA 0");
+        } else if (!all.isEmpty()) {
+            report.ok(CHECK, "no table has lost all its TiFlash replicas");
+        }
+    }
+}
