@@ -11,182 +11,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 
 /** Tests {@code migrate} against two mock members of pd-server. JSON has apostrophes here. */
-class MigrateTest {
-    private static final String CONFIG =
-            """
-            {'name':'NAME','data-dir':'/data/NAME','client-urls':'http://0.0.0.0:2379','lease':5,
-             'schedule':{'leader-schedule-limit':4,'low-space-ratio':0.8,'newer-setting':1},
-             'replication':{'enable-placement-rules':'true'},'enable-local-tso':false,
-             'security':{'cert-path':'','encryption':{'data-encryption-method':'plaintext'}}}""";
-    private static final String KEYSPACES = "v2/keyspaces?limit=1000&page_token=";
-
-    private final List<EtcdServer> members = List.of(new EtcdServer(), new EtcdServer());
-    private final Map<String, String> pages = new HashMap<>();
-    private final List<String> keys = new CopyOnWriteArrayList<>();
-    private final AtomicLong timestamp = new AtomicLong(1_000);
-    private final AtomicLong id = new AtomicLong(50);
-    private final AtomicLong commitIndex = new AtomicLong(9);
-
-    /** The start key, end key and leader's peer id of each region, separated by slashes. */
-    private volatile List<String> regions = List.of("/b/1", "b/d/2", "d//3");
-
-    @TempDir Path directory;
-
-    @BeforeEach
-    void describeCluster() {
-        byte[] list =
-                proto(
-                        2,
-                        proto(1, 1, 2, "pd1", 3, "http://h1:2380", 4, url(0)),
-                        2,
-                        proto(1, 2, 2, "pd2", 3, "http://h2:2380", 4, url(1)));
-        for (EtcdServer member : members) {
-            int self = members.indexOf(member) + 1;
-            member.on("MemberList", call -> call.reply(list))
-                    .on(
-                            "Status",
-                            call ->
-                                    call.reply(
-                                            proto(
-                                                    1,
-                                                    proto(2, self),
-                                                    4,
-                                                    1,
-                                                    5,
-                                                    commitIndex.get(),
-                                                    6,
-                                                    3,
-                                                    7,
-                                                    commitIndex.get(),
-                                                    9,
-                                                    100 << 20)))
-                    .on("Range", call -> call.reply(range(call.request().text(1))))
-                    .on("LeaseTimeToLive", call -> call.reply(proto(3, 60)))
-                    .on("ScanRegions", call -> call.reply(scan(call.request().text(2))))
-                    .on("Tso", call -> call.reply(proto(3, proto(1, timestamp.incrementAndGet()))))
-                    .on("AllocID", call -> call.reply(proto(2, id.incrementAndGet())));
-        }
-        String member = "{'name':'pd%d','client_urls':['%s'],'deploy_path':'/deploy/pd/bin'}";
-        serve(
-                "v1/members",
-                "{'header':{'cluster_id':18446744073709551615},'leader':{'name':'pd1'},'members':["
-                        + member.formatted(1, url(0))
-                        + ","
-                        + member.formatted(2, url(1))
-                        + "]}");
-        serve("v1/ping", "");
-        serve("v1/scheduler-config/scatter-range-scheduler-a/list", "not implements");
-        serve("v1/config", CONFIG);
-        serve("v1/config/default", CONFIG);
-        serve(
-                "v1/stores",
-                "{'stores':[{'store':{'id':1,'address':'s1','state_name':'Up'},"
-                        + "'status':{'leader_weight':1,'leader_count':5}}]}");
-        serve("v1/stores/limit", "{'1':{'add-peer':15}}");
-        serve(
-                "v1/config/placement-rule",
-                "[{'group_id':'pd','rules':[{'id':'default','count':3,'version':1}]}]");
-        serve(
-                "v1/config/region-label/rules",
-                "[{'id':'a','labels':[{'key':'schedule','value':'deny'}]}]");
-        serve("v1/schedulers", "['evict-leader-scheduler','scatter-range-scheduler-a']");
-        serve(
-                "v1/scheduler-config/evict-leader-scheduler/list",
-                "{'store-id-ranges':{'1':[{'start-key':''}]}}");
-        serve(
-                "v1/gc/safepoint",
-                "{'gc_safe_point':70,'service_gc_safe_points':["
-                        + "{'service_id':'ticdc','safe_point':80,'expired_at':9223372036854775807},"
-                        + "{'service_id':'br-1','safe_point':75,'expired_at':1}]}");
-        serve("v1/admin/unsafe/remove-failed-stores/show", "[{'info':'No on-going recovery.'}]");
-        serve("v1/admin/cluster/markers/snapshot-recovering", "{'marked':false}");
-        serve(KEYSPACES, "{'keyspaces':[{'id':0,'name':'DEFAULT'}],'next_page_token':'1'}");
-        serve(KEYSPACES + "1", "{'keyspaces':[{'id':1,'name':'shop','state':'ENABLED'}]}");
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        for (EtcdServer member : members) {
-            member.close();
-        }
-    }
-
-    private byte[] range(String prefix) {
-        return proto(
-                keys.stream()
-                        .filter(key -> key.startsWith(prefix))
-                        .flatMap(key -> Stream.of(2, proto(1, key)))
-                        .toArray());
-    }
-
-    /** Returns pages of two regions. */
-    private byte[] scan(String from) {
-        return proto(
-                regions.stream()
-                        .map(region -> region.split("/", -1))
-                        .filter(region -> region[1].isEmpty() || region[1].compareTo(from) > 0)
-                        .limit(2)
-                        .flatMap(
-                                region ->
-                                        Stream.of(
-                                                2,
-                                                proto(2, region[0], 3, region[1]),
-                                                3,
-                                                proto(1, Long.parseLong(region[2]))))
-                        .toArray());
-    }
-
-    private String url(int member) {
-        return members.get(member).url();
-    }
-
-    private void serve(String path, String json) {
-        pages.put(path, json);
-        for (int i = 0; i < members.size(); i++) {
-            members.get(i).get(path, json.replace('\'', '"').replace("NAME", "pd" + (i + 1)));
-        }
-    }
-
-    private void change(String path, String from, String to) {
-        assertTrue(pages.get(path).contains(from), from);
-        serve(path, pages.get(path).replace(from, to));
-    }
-
-    private Cli run(String... words) {
-        List<String> all = new ArrayList<>(List.of("-u", url(0)));
-        all.addAll(List.of(words));
-        return Cli.run(all.toArray(String[]::new));
-    }
-
-    /** Asserts the exit code, and that exactly the named checks failed. */
-    private static void assertFailed(int exit, Cli cli, String... checks) {
-        assertEquals(exit, cli.exit(), cli.out() + cli.err());
-        assertEquals(
-                List.of(checks),
-                ((List<?>) Json.parse(cli.out()))
-                        .stream()
-                                .filter(finding -> Json.text(finding, "verdict").equals("failed"))
-                                .map(finding -> Json.text(finding, "check"))
-                                .toList(),
-                cli.out());
-    }
+class MigrateTest extends MigrateFixture {
 
     @Test
     void checkSaysWhatAnUpgradeWithTiupWouldInstall() throws IOException {
@@ -525,7 +363,9 @@ class MigrateTest {
                 if (!term.equals("-") && program.equals("pd-node")) {
                     Files.writeString(
                             evidence.resolve(name + ".json"),
-                            "{\"log\":{\"base_term\":1,\"last_term\":" + term + "}}");
+                            "{\"applied\":{\"term\":1},\"log\":{\"base_term\":1,\"last_term\":"
+                                    + term
+                                    + "}}");
                 } else if (!term.equals("-")) {
                     WalFiles.write(evidence.resolve(name), term);
                 }
@@ -696,5 +536,51 @@ class MigrateTest {
                             }
                         });
         assertFailed(0, run("migrate", "verify", file, "--wait", "5m"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'applied':{'term':1},'log':{'base_term':1}}",
+                "{'applied':{},'log':{'base_term':1,'last_term':1}}",
+                "{'log':{'base_term':1,'last_term':1}}"
+            })
+    void discardDoesNotTakeAMissingTermForZero(String inspection) throws IOException {
+        Files.writeString(directory.resolve("pd1.json"), inspection.replace('\'', '"'));
+        Cli cli = run("migrate", "check-discard", directory.toString(), "pd1");
+        assertEquals(7, cli.exit(), cli.err());
+        assertTrue(cli.out().contains("is missing"), cli.out());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "v1/gc/safepoint, service_gc_safe_points, jobs",
+        "v1/gc/safepoint, expired_at, jobs",
+        "v1/admin/cluster/markers/snapshot-recovering, marked, jobs",
+        "v1/admin/unsafe/remove-failed-stores/show, info, jobs",
+        "v1/config/region-label/rules, labels, jobs",
+        "v1/stores, state_name, stores"
+    })
+    void checkDoesNotTakeAMissingFieldForZero(String path, String field, String check) {
+        change(path, field, "renamed");
+        Cli cli = run("migrate", "check");
+        assertEquals(7, cli.exit(), cli.out());
+        assertTrue(
+                Json.items(Json.parse(cli.out())).stream()
+                        .anyMatch(
+                                one ->
+                                        Json.text(one, "check").equals(check)
+                                                && Json.compact(one)
+                                                        .contains("'" + field + "' is missing")),
+                cli.out());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"safe points, 2", "safe_point, 2", "rules, 9"})
+    void verifyDoesNotPassWhatTheRecordLacks(String field, int exit) throws IOException {
+        Path file = Path.of(record());
+        Files.writeString(file, Files.readString(file).replace('"' + field + '"', "\"renamed\""));
+        Cli cli = run("migrate", "verify", file.toString());
+        assertEquals(exit, cli.exit(), cli.out() + cli.err());
     }
 }

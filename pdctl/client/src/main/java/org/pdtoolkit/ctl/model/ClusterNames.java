@@ -48,11 +48,7 @@ public final class ClusterNames {
                     Map.entry("rule_ids", new Source("v1/config/rules", "", "id")),
                     Map.entry(
                             "safepoint_services",
-                            new Source(
-                                    "v1/gc/safepoint",
-                                    "service_gc_safe_points",
-                                    "",
-                                    "service_id")));
+                            new Source("v1/gc/safepoint", SafePoints.SERVICES, "", "service_id")));
 
     private ClusterNames() {}
 

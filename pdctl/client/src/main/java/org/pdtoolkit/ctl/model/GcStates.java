@@ -1,110 +1,63 @@
 package org.pdtoolkit.ctl.model;
 
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 
-/** Reads the GC states of keyspaces, which PD serves only over gRPC. */
-public final class GcStates {
+/** The GC states of keyspaces and the global barriers, which PD serves only over gRPC. */
+public record GcStates(List<State> states, List<Barrier> global) {
     /** PD's null keyspace id, for keys outside any keyspace. */
     public static final long NO_KEYSPACE = 0xffff_ffffL;
 
-    public static final String GLOBAL = "global_gc_barriers";
     private static final String GET = "get the GC state";
 
-    private final PdClient client;
-    private final boolean expired;
-    private final boolean global;
+    /** The safe points of one keyspace, and its barriers with the oldest first. */
+    public record State(long keyspace, boolean ownGc, long txn, long gc, List<Barrier> barriers) {}
+
+    /** A GC barrier. An expired one has no TTL left. */
+    public record Barrier(String id, long ts, long ttlSeconds) {}
 
     /**
+     * Reads the state of unified GC and of each keyspace that has its own.
+     *
      * @param expired whether to include expired barriers
      * @param global whether to include the global barriers
      */
-    public GcStates(PdClient client, boolean expired, boolean global) {
-        this.client = client;
-        this.expired = expired;
-        this.global = global;
+    public static GcStates all(PdClient client, boolean expired, boolean global) {
+        ProtoMessage request = new ProtoMessage().with(3, global ? 0 : 1);
+        ProtoMessage answer = LeaderRpc.call(client, GET, "GetAllKeyspacesGCStates", request);
+        return new GcStates(
+                answer.messages(2).stream()
+                        .map(state -> state(state, expired))
+                        .filter(state -> state.keyspace == NO_KEYSPACE || state.ownGc)
+                        .sorted(Comparator.comparing(State::keyspace))
+                        .toList(),
+                barriers(answer.messages(3), expired));
     }
 
-    /** Returns the state of unified GC and of each keyspace that has its own, as JSON. */
-    public Map<String, Object> all() {
-        ProtoMessage answer =
-                LeaderRpc.call(
-                        client,
-                        GET,
-                        "GetAllKeyspacesGCStates",
-                        new ProtoMessage().with(3, global ? 0 : 1));
-        List<ProtoMessage> states = new ArrayList<>(answer.messages(2));
-        states.sort(Comparator.comparing(state -> state.message(1).number(1)));
-        List<Object> shown = new ArrayList<>();
-        for (ProtoMessage state : states) {
-            long id = state.message(1).number(1);
-            // Skip keyspaces without keyspace-level GC, because they use the null keyspace's state.
-            if (id == NO_KEYSPACE || isKeyspaceLevel(state)) {
-                Map<String, Object> one = new LinkedHashMap<>();
-                one.put("keyspace_id", id);
-                addState(one, state);
-                shown.add(one);
-            }
-        }
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("gc_states", shown);
-        if (global) {
-            tree.put(GLOBAL, barriers(answer.messages(3)));
-        }
-        return tree;
-    }
-
-    /** Returns the state that applies to one keyspace, as JSON. */
-    public Map<String, Object> of(long id) {
+    /** Like {@link #all}, with only the state that applies to one keyspace. */
+    public static GcStates of(PdClient client, long id, boolean expired, boolean global) {
         ProtoMessage request =
                 new ProtoMessage().with(2, new ProtoMessage().with(1, id)).with(4, global ? 1 : 0);
         ProtoMessage answer = LeaderRpc.call(client, GET, "GetGCState", request);
-        ProtoMessage state = answer.message(2);
-        Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("requested_keyspace_id", id);
-        tree.put("effective_keyspace_id", state.message(1).number(1));
-        addState(tree, state);
-        if (global) {
-            tree.put(GLOBAL, barriers(answer.message(3).messages(1)));
-        }
-        return tree;
+        return new GcStates(
+                List.of(state(answer.message(2), expired)),
+                barriers(answer.message(3).messages(1), expired));
     }
 
-    private static boolean isKeyspaceLevel(ProtoMessage state) {
-        return state.number(2) != 0;
+    private static State state(ProtoMessage state, boolean expired) {
+        List<Barrier> barriers = barriers(state.messages(5), expired);
+        long keyspace = state.message(1).number(1);
+        return new State(
+                keyspace, state.number(2) != 0, state.number(3), state.number(4), barriers);
     }
 
-    private void addState(Map<String, Object> tree, ProtoMessage state) {
-        tree.put("is_keyspace_level_gc", isKeyspaceLevel(state));
-        tree.put("txn_safe_point", unsigned(state.number(3)));
-        tree.put("gc_safe_point", unsigned(state.number(4)));
-        tree.put("gc_barriers", barriers(state.messages(5)));
-    }
-
-    /** Returns the barriers sorted by timestamp. The lowest one is the one that blocks GC. */
-    private List<Object> barriers(List<ProtoMessage> barriers) {
-        List<ProtoMessage> sorted = new ArrayList<>(barriers);
-        sorted.sort((a, b) -> Long.compareUnsigned(a.number(2), b.number(2)));
-        List<Object> shown = new ArrayList<>();
-        for (ProtoMessage barrier : sorted) {
-            if (barrier.number(3) > 0 || expired) {
-                Map<String, Object> one = new LinkedHashMap<>();
-                one.put("barrier_id", barrier.text(1));
-                one.put("barrier_ts", unsigned(barrier.number(2)));
-                one.put("ttl_seconds", barrier.number(3));
-                shown.add(one);
-            }
-        }
-        return shown;
-    }
-
-    private static Json.Num unsigned(long value) {
-        return new Json.Num(Long.toUnsignedString(value));
+    private static List<Barrier> barriers(List<ProtoMessage> barriers, boolean expired) {
+        return barriers.stream()
+                .map(one -> new Barrier(one.text(1), one.number(2), one.number(3)))
+                .filter(one -> one.ttlSeconds > 0 || expired)
+                .sorted(Comparator.comparing(Barrier::ts, Long::compareUnsigned))
+                .toList();
     }
 }

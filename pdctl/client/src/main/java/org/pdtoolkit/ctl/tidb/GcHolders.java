@@ -14,6 +14,7 @@ import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.SafePoints;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
 
@@ -80,7 +81,7 @@ public final class GcHolders {
                             .map(key -> key.substring(ComponentRecords.LOG_BACKUPS.length()))
                             .toList());
         }
-        if (service.equals("gc_worker")) {
+        if (service.equals(SafePoints.WORKER)) {
             // TiDB's GC worker stops just before the oldest transaction.
             return Cancellation.orElse(
                     () ->

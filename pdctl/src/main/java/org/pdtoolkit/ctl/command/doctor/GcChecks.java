@@ -12,9 +12,9 @@ import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.GrpcStatus;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.GcStates;
+import org.pdtoolkit.ctl.model.SafePoints;
+import org.pdtoolkit.ctl.model.SafePoints.Service;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.ctl.text.Words;
 import org.pdtoolkit.ctl.tidb.GcHolders;
@@ -35,7 +35,6 @@ final class GcChecks {
     private static final Duration CHANGEFEED_LAG_MIN = Duration.ofMinutes(5);
 
     private static final int FINDINGS_MAX = 10;
-    private static final String WORKER = "gc_worker";
 
     private final ClusterView cluster;
     private final Commands commands;
@@ -55,10 +54,12 @@ final class GcChecks {
     }
 
     void run() {
-        Object unified = cluster.get("the GC safe points", "gc/safepoint");
-        Object states = null;
+        SafePoints unified = SafePoints.of(cluster.get("the GC safe points", "gc/safepoint"));
+        GcStates states = new GcStates(List.of(), List.of());
+        String scopeNote = "; this server does not report keyspaces";
         try {
-            states = new GcStates(cluster.client(), false, true).all();
+            states = GcStates.all(cluster.client(), false, true);
+            scopeNote = "";
         } catch (CtlException e) {
             Cancellation.check();
             // A pd-server that lacks the call has no barriers besides the service safe points.
@@ -66,36 +67,24 @@ final class GcChecks {
                 report.notChecked(CHECK, e);
             }
         }
-        long point = Fields.unsigned(unified, "gc_safe_point");
+        long point = unified.gc();
         Map<Long, Long> points = new TreeMap<>(Map.of(GcStates.NO_KEYSPACE, point));
-        for (Object state : Fields.listOrEmpty(states, "gc_states")) {
-            points.putIfAbsent(
-                    Fields.unsignedOrZero(state, "keyspace_id"),
-                    Fields.unsigned(state, "gc_safe_point"));
-        }
+        states.states().forEach(state -> points.putIfAbsent(state.keyspace(), state.gc()));
         report.attempt(
                 CHECK, () -> new FutureTimestampChecks(cluster, commands, report).run(points));
         Map<Long, Long> running = new TreeMap<>(points);
         running.values().removeIf(ts -> ts == 0);
-        boolean globallyHeld =
-                barriers(Fields.listOrEmpty(states, GcStates.GLOBAL), "all keyspaces", running);
+        boolean globallyHeld = barriers(states.global(), "all keyspaces", running);
         unified(unified, point, globallyHeld);
         TicdcChecks ticdc = new TicdcChecks(cluster, commands, report);
-        report.attempt(CHECK, () -> ticdc.run(Fields.list(unified, "service_gc_safe_points")));
-        for (Object state : Fields.listOrEmpty(states, "gc_states")) {
-            long id = Fields.unsignedOrZero(state, "keyspace_id");
+        report.attempt(CHECK, () -> ticdc.run(unified.services()));
+        for (GcStates.State state : states.states()) {
+            long id = state.keyspace();
             String scope = "keyspace " + id;
             if (id != GcStates.NO_KEYSPACE
-                    && !barriers(
-                            Fields.listOrEmpty(state, "gc_barriers"),
-                            scope,
-                            Map.of(id, points.get(id)))
+                    && !barriers(state.barriers(), scope, Map.of(id, points.get(id)))
                     && !globallyHeld) {
-                withoutBarrier(
-                        "GC of " + scope,
-                        id,
-                        Fields.unsigned(state, "gc_safe_point"),
-                        Fields.unsignedOrZero(state, "txn_safe_point"));
+                withoutBarrier("GC of " + scope, id, state.gc(), state.txn());
             }
         }
         if (findings > FINDINGS_MAX) {
@@ -115,7 +104,7 @@ final class GcChecks {
                                                 ? " in the future"
                                                 : " old")
                                         + progress(point))
-                        + (states == null ? "; this server does not report keyspaces" : ""));
+                        + scopeNote);
     }
 
     private String progress(long point) {
@@ -145,22 +134,18 @@ final class GcChecks {
                                                         ts, point.getKey(), point.getValue())));
     }
 
-    private void unified(Object response, long point, boolean globallyHeld) {
+    private void unified(SafePoints unified, long point, boolean globallyHeld) {
         boolean held = globallyHeld;
-        long worker = 0;
-        List<Object> services = new ArrayList<>(Fields.list(response, "service_gc_safe_points"));
-        services.sort(Comparator.comparing(one -> Times.ofTso(Fields.unsigned(one, "safe_point"))));
-        for (Object service : services) {
-            String id = Json.text(service, "service_id");
-            long ts = Fields.unsigned(service, "safe_point");
-            long ttl = Fields.unsigned(service, "expired_at") - now.getEpochSecond();
-            if (id.equals(WORKER)) {
-                worker = ts;
-            } else if (ttl > 0
-                    && !isAbandoned(service, services)
-                    && warnOfDeadline(id, ts, ttl, point)) {
+        List<Service> services = new ArrayList<>(unified.services());
+        services.removeIf(one -> one.id().equals(SafePoints.WORKER) || one.ttlSeconds(now) <= 0);
+        services.sort(Comparator.comparing(one -> Times.ofTso(one.ts())));
+        for (Service service : services) {
+            String id = service.id();
+            long ts = service.ts();
+            long ttl = service.ttlSeconds(now);
+            if (!isAbandoned(service, services) && warnOfDeadline(id, ts, ttl, point)) {
                 held = true;
-            } else if (ttl > 0 && holds(ts, Map.of(GcStates.NO_KEYSPACE, point))) {
+            } else if (holds(ts, Map.of(GcStates.NO_KEYSPACE, point))) {
                 held = true;
                 warn(
                         "the service "
@@ -176,7 +161,7 @@ final class GcChecks {
             }
         }
         if (!held) {
-            withoutBarrier("GC", GcStates.NO_KEYSPACE, point, worker);
+            withoutBarrier("GC", GcStates.NO_KEYSPACE, point, unified.worker());
         }
     }
 
@@ -189,18 +174,12 @@ final class GcChecks {
      * Returns whether TiCDC has since renewed a safe point with another id; see {@link
      * TicdcChecks}.
      */
-    private static boolean isAbandoned(Object service, List<Object> services) {
-        String ticdc = GcHolders.ticdcCluster(Json.text(service, "service_id"));
+    private static boolean isAbandoned(Service service, List<Service> services) {
+        String ticdc = GcHolders.ticdcCluster(service.id());
         return !ticdc.isEmpty()
                 && services.stream()
-                        .filter(
-                                other ->
-                                        GcHolders.ticdcCluster(Json.text(other, "service_id"))
-                                                .equals(ticdc))
-                        .anyMatch(
-                                other ->
-                                        Fields.unsigned(other, "expired_at")
-                                                > Fields.unsigned(service, "expired_at"));
+                        .filter(other -> GcHolders.ticdcCluster(other.id()).equals(ticdc))
+                        .anyMatch(other -> other.expiredAt() > service.expiredAt());
     }
 
     /**
@@ -259,11 +238,12 @@ final class GcChecks {
     }
 
     /** Reports the old barriers of a scope, and returns whether there are any. */
-    private boolean barriers(List<?> barriers, String scope, Map<Long, Long> points) {
+    private boolean barriers(
+            List<GcStates.Barrier> barriers, String scope, Map<Long, Long> points) {
         int before = findings;
-        for (Object barrier : barriers) {
-            String id = Json.text(barrier, "barrier_id");
-            long ts = Fields.unsignedOrZero(barrier, "barrier_ts");
+        for (GcStates.Barrier barrier : barriers) {
+            String id = barrier.id();
+            long ts = barrier.ts();
             if (holds(ts, points)) {
                 warn(
                         "the barrier "
@@ -272,7 +252,7 @@ final class GcChecks {
                                 + scope
                                 + " back "
                                 + since(ts)
-                                + expiry(Fields.unsignedOrZero(barrier, "ttl_seconds"))
+                                + expiry(barrier.ttlSeconds())
                                 + owner(id, ts),
                         "resume or remove the backup, changefeed or job behind "
                                 + id

@@ -3,9 +3,8 @@ package org.pdtoolkit.ctl.command.doctor;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.GrpcCall;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
-import org.pdtoolkit.ctl.model.Fields;
+import org.pdtoolkit.ctl.model.SafePoints.Service;
 import org.pdtoolkit.ctl.tidb.GcHolders;
 
 /**
@@ -25,13 +24,11 @@ final class TicdcChecks {
         this.report = report;
     }
 
-    /** Checks the elements of {@code service_gc_safe_points}. */
-    void run(List<?> services) {
-        long now = cluster.connection().now().getEpochSecond();
+    void run(List<Service> services) {
         List<String> ids =
                 services.stream()
-                        .filter(service -> Fields.unsignedOrZero(service, "expired_at") > now)
-                        .map(service -> Json.text(service, "service_id"))
+                        .filter(service -> service.ttlSeconds(cluster.connection().now()) > 0)
+                        .map(Service::id)
                         .filter(id -> !GcHolders.ticdcCluster(id).isEmpty())
                         .toList();
         if (ids.isEmpty()) {

@@ -14,13 +14,11 @@ import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Response;
+import org.pdtoolkit.ctl.model.SafePoints;
 import org.pdtoolkit.ctl.render.View;
 
 /** The {@code min-resolved-ts} and {@code service-gc-safepoint} commands. */
 public final class GcCommand {
-    private static final String SAFE_POINT = "/pd/api/v1/gc/safepoint";
-    private static final String SERVICES = "service_gc_safe_points";
-
     private GcCommand() {}
 
     public static CommandNode minResolvedTs() {
@@ -55,24 +53,26 @@ public final class GcCommand {
     }
 
     private static void show(Invocation call) {
-        Object page = call.client().json("get the safe points", SAFE_POINT);
+        Object page = call.client().json("get the safe points", SafePoints.PATH);
         if (!(page instanceof Map<?, ?> all)) {
             call.show(View.body(Json.pretty(page)));
             return;
         }
-        List<Object> services = new ArrayList<>(Json.list(page, SERVICES));
+        List<Object> services = new ArrayList<>(Json.list(page, SafePoints.SERVICES));
         services.sort(
                 Comparator.comparing(each -> new BigInteger("0" + Json.text(each, "safe_point"))));
         Map<Object, Object> shown = new LinkedHashMap<>(all);
-        shown.replace(SERVICES, services);
+        shown.replace(SafePoints.SERVICES, services);
         call.show(
                 new TabularResponse(
                         Json.pretty(shown),
-                        tree -> new GcTables(call).services(tree, call.client().now())));
+                        tree ->
+                                new GcTables(call)
+                                        .services(SafePoints.of(tree), call.client().now())));
     }
 
     private static void deleteSafePoint(Invocation call) {
-        String path = SAFE_POINT + "/" + ApiCommands.segment(call.argument(0));
+        String path = SafePoints.PATH + "/" + ApiCommands.segment(call.argument(0));
         Confirmation.ask(
                 call,
                 "GC may permanently delete old versions that " + call.argument(0) + " still needs",

@@ -1,6 +1,8 @@
 package org.pdtoolkit.ctl.command.gc;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -13,6 +15,8 @@ import org.pdtoolkit.ctl.model.GcStates;
 public final class GcStateCommand {
 
     private static final String EXAMPLE = "pdctl gc-state keyspace 4294967295";
+    private static final String EXPIRED = "--include-expired";
+    private static final String NO_GLOBAL = "--exclude-global-barriers";
 
     private GcStateCommand() {}
 
@@ -46,20 +50,14 @@ public final class GcStateCommand {
     }
 
     private static CommandNode barriers(CommandNode node) {
-        return node.flag("--include-expired", "include expired barriers")
-                .flag("--exclude-global-barriers", "omit the global barriers");
-    }
-
-    private static GcStates states(Invocation call) {
-        return new GcStates(
-                call.client(),
-                call.flag("--include-expired"),
-                !call.flag("--exclude-global-barriers"));
+        return node.flag(EXPIRED, "include expired barriers")
+                .flag(NO_GLOBAL, "omit the global barriers");
     }
 
     private static void all(Invocation call) {
-        Object tree = states(call).all();
-        show(call, tree, Json.list(tree, "gc_states"));
+        GcStates all = GcStates.all(call.client(), call.flag(EXPIRED), !call.flag(NO_GLOBAL));
+        List<?> states = all.states().stream().map(state -> json("keyspace_id", state)).toList();
+        show(call, new LinkedHashMap<>(Map.of("gc_states", states)), all);
     }
 
     private static void one(Invocation call) {
@@ -71,15 +69,37 @@ public final class GcStateCommand {
                             + "' is not a valid keyspace id; expected an unsigned 32-bit integer",
                     "for example: " + EXAMPLE);
         }
-        Object tree = states(call).of(id);
-        show(call, tree, List.of(tree));
+        GcStates one = GcStates.of(call.client(), id, call.flag(EXPIRED), !call.flag(NO_GLOBAL));
+        Map<String, Object> tree = new LinkedHashMap<>(Map.of("requested_keyspace_id", id));
+        tree.putAll(json("effective_keyspace_id", one.states().get(0)));
+        show(call, tree, one);
     }
 
-    private static void show(Invocation call, Object tree, List<?> states) {
-        List<?> global = Json.list(tree, GcStates.GLOBAL);
+    private static Map<String, Object> json(String idField, GcStates.State state) {
+        Map<String, Object> tree = new LinkedHashMap<>(Map.of(idField, state.keyspace()));
+        tree.put("is_keyspace_level_gc", state.ownGc());
+        tree.put("txn_safe_point", Json.unsigned(state.txn()));
+        tree.put("gc_safe_point", Json.unsigned(state.gc()));
+        tree.put("gc_barriers", state.barriers().stream().map(GcStateCommand::json).toList());
+        return tree;
+    }
+
+    private static Map<String, Object> json(GcStates.Barrier barrier) {
+        Map<String, Object> tree = new LinkedHashMap<>(Map.of("barrier_id", barrier.id()));
+        tree.put("barrier_ts", Json.unsigned(barrier.ts()));
+        tree.put("ttl_seconds", barrier.ttlSeconds());
+        return tree;
+    }
+
+    private static void show(Invocation call, Map<String, Object> tree, GcStates states) {
+        if (!call.flag(NO_GLOBAL)) {
+            tree.put(
+                    "global_gc_barriers",
+                    states.global().stream().map(GcStateCommand::json).toList());
+        }
         call.show(
                 new TabularResponse(
                         Json.pretty(tree),
-                        same -> new GcTables(call).states(states, global, call.client().now())));
+                        same -> new GcTables(call).states(states, call.client().now())));
     }
 }

@@ -6,9 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
-import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.model.GcStates;
+import org.pdtoolkit.ctl.model.SafePoints;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Times;
@@ -16,7 +15,7 @@ import org.pdtoolkit.ctl.tidb.GcHolders;
 
 /** Shows safe points and barriers as times and ages, and marks those that block GC. */
 final class GcTables {
-    private static final String WORKER = "gc_worker";
+
     private static final String BLOCKS = "blocks GC";
 
     /** Names the owners; {@code null} in the formats that scripts read. */
@@ -36,70 +35,46 @@ final class GcTables {
     }
 
     /** Returns the table for the response of {@code gc/safepoint}. */
-    Table services(Object response, Instant now) {
-        List<?> services = Json.list(response, "service_gc_safe_points");
-        long reached =
-                services.stream()
-                        .filter(service -> Json.text(service, "service_id").equals(WORKER))
-                        .mapToLong(service -> JsonNumbers.unsigned(service, "safe_point"))
-                        .findFirst()
-                        .orElse(0);
+    Table services(SafePoints points, Instant now) {
         List<List<String>> rows = new ArrayList<>();
-        long point = JsonNumbers.unsigned(response, "gc_safe_point");
-        boolean held = Json.text(response, "gc_safe_point_held").equals("true");
-        rows.add(
-                List.of(
-                        "(GC safe point)",
-                        time(point),
-                        age(point, now),
-                        "",
-                        held ? "withheld" : ""));
-        for (Object service : services) {
-            String id = Json.text(service, "service_id");
-            long ts = JsonNumbers.unsigned(service, "safe_point");
-            long ttl = JsonNumbers.unsigned(service, "expired_at") - now.getEpochSecond();
-            String note = id.equals(WORKER) ? "" : note(ts, ttl, reached);
+        String held = points.held() ? "withheld" : "";
+        rows.add(List.of("(GC safe point)", time(points.gc()), age(points.gc(), now), "", held));
+        for (SafePoints.Service one : points.services()) {
+            long ttl = one.ttlSeconds(now);
+            String note =
+                    one.id().equals(SafePoints.WORKER) ? "" : note(one.ts(), ttl, points.worker());
+            note = withOwner(note, one.id(), one.ts());
             rows.add(
-                    List.of(
-                            id,
-                            time(ts),
-                            age(ts, now),
-                            Times.expiry(ttl),
-                            withOwner(note, id, ts)));
+                    List.of(one.id(), time(one.ts()), age(one.ts(), now), Times.expiry(ttl), note));
         }
         return new Table(List.of("SERVICE", "SAFE POINT", "AGE", "EXPIRES", "NOTE"), rows);
     }
 
     /** Returns the table for the output of {@code gc-state}. */
-    Table states(List<?> states, List<?> globalBarriers, Instant now) {
+    Table states(GcStates all, Instant now) {
         List<List<String>> rows = new ArrayList<>();
         long newest = 0;
-        for (Object state : states) {
-            String id = Json.text(state, "keyspace_id") + Json.text(state, "effective_keyspace_id");
-            String keyspace = id.equals(Long.toString(GcStates.NO_KEYSPACE)) ? "(none)" : id;
-            long gc = JsonNumbers.unsigned(state, "gc_safe_point");
-            long txn = JsonNumbers.unsigned(state, "txn_safe_point");
+        for (GcStates.State state : all.states()) {
+            String keyspace =
+                    state.keyspace() == GcStates.NO_KEYSPACE ? "(none)" : "" + state.keyspace();
+            long gc = state.gc();
+            long txn = state.txn();
             newest = Long.compareUnsigned(txn, newest) > 0 ? txn : newest;
             rows.add(List.of(keyspace, "GC safe point", time(gc), age(gc, now), "", ""));
             rows.add(List.of(keyspace, "txn safe point", time(txn), age(txn, now), "", ""));
-            Json.list(state, "gc_barriers").forEach(one -> rows.add(row(keyspace, one, txn, now)));
+            state.barriers().forEach(one -> rows.add(row(keyspace, one, txn, now)));
         }
-        for (Object barrier : globalBarriers) {
+        for (GcStates.Barrier barrier : all.global()) {
             rows.add(row("(all)", barrier, newest, now));
         }
         return new Table(List.of("KEYSPACE", "NAME", "TIME", "AGE", "EXPIRES", "NOTE"), rows);
     }
 
-    private List<String> row(String keyspace, Object barrier, long reached, Instant now) {
-        long ts = JsonNumbers.unsigned(barrier, "barrier_ts");
-        long ttl = JsonNumbers.unsigned(barrier, "ttl_seconds");
-        return List.of(
-                keyspace,
-                Json.text(barrier, "barrier_id"),
-                time(ts),
-                age(ts, now),
-                Times.expiry(ttl),
-                withOwner(note(ts, ttl, reached), Json.text(barrier, "barrier_id"), ts));
+    private List<String> row(String keyspace, GcStates.Barrier barrier, long reached, Instant now) {
+        long ts = barrier.ts();
+        long ttl = barrier.ttlSeconds();
+        String note = withOwner(note(ts, ttl, reached), barrier.id(), ts);
+        return List.of(keyspace, barrier.id(), time(ts), age(ts, now), Times.expiry(ttl), note);
     }
 
     /** A barrier blocks GC once the GC worker has reached it. */

@@ -13,7 +13,9 @@ import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.LeaderRpc;
+import org.pdtoolkit.ctl.model.SafePoints;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.units.PdRelease;
 
@@ -53,13 +55,16 @@ final class ClusterRecord {
     static boolean isRecord(Object tree) {
         return Stream.of(CLUSTER_ID, TIMESTAMP, ID)
                         .allMatch(name -> Json.field(tree, name) instanceof Json.Num)
-                && Json.field(tree, SETTINGS) instanceof Map;
+                && Json.field(tree, SETTINGS) instanceof Map
+                && Json.field(tree, SAFE_POINTS) instanceof Map<?, ?> points
+                && points.values().stream()
+                        .allMatch(point -> Json.field(point, "safe_point") instanceof Json.Num);
     }
 
     static Map<String, Object> read(LiveCluster cluster) {
         Map<String, Object> record = new LinkedHashMap<>();
         record.put(CLUSTER_ID, new Json.Num(cluster.id()));
-        List<?> members = Json.list(cluster.get(API + "members"), "members");
+        List<?> members = Fields.list(cluster.get(API + "members"), "members");
         record.put(
                 MEMBERS,
                 index(
@@ -82,25 +87,17 @@ final class ClusterRecord {
                 RESOURCE_GROUPS,
                 index(cluster.list(GROUPS_API), "name", ClusterRecord::resourceGroup));
         record.put(UNREPORTED, unreported(cluster));
-        record.put(SAFE_POINTS, safePoints(cluster.find(API + "gc/safepoint")));
+        record.put(SAFE_POINTS, safePoints(cluster.safePoints()));
         record.put(ROUTES, Routes.missing(cluster).bounds());
+        ProtoMessage request = new ProtoMessage().with(2, 1);
         ProtoMessage timestamp =
-                LeaderRpc.call(
-                                cluster.client(),
-                                "get a timestamp",
-                                "Tso",
-                                new ProtoMessage().with(2, 1))
-                        .message(3);
-        record.put(TIMESTAMP, unsigned(timestamp.number(1) << LOGICAL_BITS | timestamp.number(2)));
+                LeaderRpc.call(cluster.client(), "get a timestamp", "Tso", request).message(3);
         record.put(
-                ID,
-                unsigned(
-                        LeaderRpc.call(
-                                        cluster.client(),
-                                        "allocate an id",
-                                        "AllocID",
-                                        new ProtoMessage())
-                                .number(2)));
+                TIMESTAMP,
+                Json.unsigned(timestamp.number(1) << LOGICAL_BITS | timestamp.number(2)));
+        ProtoMessage id =
+                LeaderRpc.call(cluster.client(), "allocate an id", "AllocID", new ProtoMessage());
+        record.put(ID, Json.unsigned(id.number(2)));
         return record;
     }
 
@@ -150,9 +147,9 @@ final class ClusterRecord {
             return rules;
         }
         for (Object bundle : cluster.list(API + "config/placement-rule")) {
-            String group = Json.text(bundle, "group_id");
+            String group = Fields.text(bundle, "group_id");
             rules.put(group, pick(bundle, "group_index", "group_override"));
-            for (Object rule : Json.list(bundle, "rules")) {
+            for (Object rule : Fields.list(bundle, "rules")) {
                 rules.put(
                         group + "/" + Json.text(rule, "id"),
                         pick(
@@ -194,7 +191,7 @@ final class ClusterRecord {
             Object page = cluster.find(KEYSPACES_API + ApiCommands.segment(token));
             keyspaces.putAll(
                     index(
-                            Json.list(page, "keyspaces"),
+                            page == null ? List.of() : Fields.list(page, "keyspaces"),
                             "name",
                             keyspace -> pick(keyspace, "id", "state", "config")));
             token = Json.text(page, "next_page_token");
@@ -211,23 +208,22 @@ final class ClusterRecord {
         return fields;
     }
 
-    private static Map<String, Object> safePoints(Object response) {
+    private static Map<String, Object> safePoints(SafePoints all) {
         Map<String, Object> points = new TreeMap<>();
-        for (Object point : Json.list(response, "service_gc_safe_points")) {
-            points.put(
-                    "service " + Json.text(point, "service_id"),
-                    pick(point, "safe_point", "expired_at"));
+        for (SafePoints.Service service : all.services()) {
+            Map<String, Object> point = new LinkedHashMap<>();
+            point.put("safe_point", Json.unsigned(service.ts()));
+            point.put("expired_at", Json.unsigned(service.expiredAt()));
+            points.put("service " + service.id(), point);
         }
-        if (Json.field(response, "gc_safe_point") != null) {
-            points.put("GC", Map.of("safe_point", Json.field(response, "gc_safe_point")));
-        }
+        points.put("GC", Map.of("safe_point", Json.unsigned(all.gc())));
         return points;
     }
 
     private static Map<String, Object> index(
             List<?> items, String key, Function<Object, Object> value) {
         Map<String, Object> indexed = new TreeMap<>();
-        items.forEach(item -> indexed.put(Json.text(item, key), value.apply(item)));
+        items.forEach(item -> indexed.put(Fields.text(item, key), value.apply(item)));
         return indexed;
     }
 
@@ -245,9 +241,5 @@ final class ClusterRecord {
         if (tree instanceof Map<?, ?> fields) {
             fields.forEach((name, value) -> target.put(prefix + "." + name, value));
         }
-    }
-
-    private static Json.Num unsigned(long value) {
-        return new Json.Num(Long.toUnsignedString(value));
     }
 }

@@ -10,7 +10,7 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.Fields;
 
 /**
  * {@code migrate check-discard}: decides whether the new members of a move can be discarded.
@@ -80,14 +80,11 @@ final class DiscardCheck {
             return Files.exists(wal) ? Optional.of(EtcdWal.leaderTerm(wal)) : Optional.empty();
         }
         Object facts = Json.parse(Files.readString(inspection));
-        Object log = Json.field(facts, "log");
-        long term =
-                Math.max(
-                        JsonNumbers.unsigned(Json.field(facts, "applied"), "term"),
-                        Math.max(
-                                JsonNumbers.unsigned(log, "base_term"),
-                                JsonNumbers.unsigned(log, "last_term")));
-        if (term <= RESTORED_TERM && JsonNumbers.unsigned(log, "base_term") != RESTORED_TERM) {
+        Object log = Fields.object(facts, "log");
+        long base = Fields.unsigned(log, "base_term");
+        long applied = Fields.unsigned(Fields.object(facts, "applied"), "term");
+        long term = Math.max(applied, Math.max(base, Fields.unsigned(log, "last_term")));
+        if (term <= RESTORED_TERM && base != RESTORED_TERM) {
             throw new IOException("it does not come from a restore");
         }
         return Optional.of(term);

@@ -15,8 +15,10 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.SafePoints;
 import org.pdtoolkit.ctl.model.ServerProgram;
 
 /** Reads a running cluster of either program, and caches the responses. */
@@ -41,7 +43,8 @@ final class LiveCluster {
 
     /** Returns the cluster id as an unsigned decimal. */
     String id() {
-        return Json.text(Json.field(get("/pd/api/v1/members"), "header"), "cluster_id");
+        return Long.toUnsignedString(
+                Fields.unsigned(Fields.object(get(Members.PATH), "header"), "cluster_id"));
     }
 
     boolean isPdNode() {
@@ -143,9 +146,18 @@ final class LiveCluster {
         }
     }
 
-    /** Returns the response of {@link #find} if it is a list, otherwise an empty list. */
+    /** Returns the list of {@link #find}, or an empty list if there is no response. */
     List<?> list(String path) {
-        return find(path) instanceof List<?> items ? items : List.of();
+        return Fields.items(find(path));
+    }
+
+    /** Returns a flag in the response of {@link #find}, or false if there is no response. */
+    boolean flag(String path, String name) {
+        return find(path) != null && Fields.flag(find(path), name);
+    }
+
+    SafePoints safePoints() {
+        return SafePoints.of(get(SafePoints.PATH));
     }
 
     /** Calls a read-only method of etcd's API that takes no arguments. */

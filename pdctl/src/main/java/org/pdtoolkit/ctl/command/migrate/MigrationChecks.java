@@ -19,11 +19,12 @@ import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.SafePoints.Service;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.TemporarySettings;
@@ -151,12 +152,10 @@ final class MigrationChecks {
 
     private void jobs() {
         String wait = "wait until the job has finished, because it fails when PD pauses";
-        for (Object point :
-                Json.list(cluster.find(API + "gc/safepoint"), "service_gc_safe_points")) {
-            String service = Json.text(point, "service_id");
-            if (service.matches("(br|lightning)-.*")
-                    && JsonNumbers.unsigned(point, "expired_at") > Instant.now().getEpochSecond()) {
-                report.failed("jobs", "BR or Lightning holds the GC safe point " + service, wait);
+        for (Service point : cluster.safePoints().services()) {
+            if (point.id().matches("(br|lightning)-.*") && point.ttlSeconds(Instant.now()) > 0) {
+                report.failed(
+                        "jobs", "BR or Lightning holds the GC safe point " + point.id(), wait);
             }
         }
         TemporarySettings temporary = TemporarySettings.read(cluster.client());
@@ -173,7 +172,7 @@ final class MigrationChecks {
                     wait);
         }
         for (Object rule : cluster.list(API + "config/region-label/rules")) {
-            if (Json.list(rule, "labels").stream().anyMatch(MigrationChecks::pausesScheduling)) {
+            if (Fields.list(rule, "labels").stream().anyMatch(MigrationChecks::pausesScheduling)) {
                 report.failed(
                         "jobs",
                         "an import has paused scheduling with the label rule "
@@ -182,13 +181,12 @@ final class MigrationChecks {
             }
         }
         for (String marker : List.of("snapshot-recovering", "pitr-restore-mode")) {
-            if (Json.text(cluster.find(API + "admin/cluster/markers/" + marker), "marked")
-                    .equals("true")) {
+            if (cluster.flag(API + "admin/cluster/markers/" + marker, "marked")) {
                 report.failed("jobs", "a restore has set the marker " + marker, wait);
             }
         }
         List<?> stages = cluster.list(API + "admin/unsafe/remove-failed-stores/show");
-        String stage = stages.isEmpty() ? "" : Json.text(stages.get(stages.size() - 1), "info");
+        String stage = stages.isEmpty() ? "" : Fields.text(stages.get(stages.size() - 1), "info");
         if (!stage.matches("(?is)|no on-going.*|unsafe recovery (finished|failed).*")) {
             report.failed("jobs", "an unsafe recovery is running: " + stage, wait);
         }
@@ -202,19 +200,18 @@ final class MigrationChecks {
      * pd-server never updates the copies that pd-node makes of a keyspace's service safe points.
      */
     private void safePointCopies() {
-        List<?> points = Json.list(cluster.find(API + "gc/safepoint"), "service_gc_safe_points");
+        List<Service> points = cluster.safePoints().services();
         Set<String> copies = new TreeSet<>();
-        for (Object point : points) {
-            String service = Json.text(point, "service_id");
+        for (Service point : points) {
+            String service = point.id();
             if (service.matches("(?s).+@keyspace-\\d+")) {
                 copies.add(service);
                 copies.add(service.substring(0, service.lastIndexOf('@')));
             }
         }
-        for (Object point : points) {
-            String service = Json.text(point, "service_id");
-            if (copies.contains(service)
-                    && JsonNumbers.unsigned(point, "expired_at") > Instant.now().getEpochSecond()) {
+        for (Service point : points) {
+            String service = point.id();
+            if (copies.contains(service) && point.ttlSeconds(Instant.now()) > 0) {
                 report.warning(
                         "safe-points",
                         "the service safe point "
@@ -229,7 +226,7 @@ final class MigrationChecks {
     }
 
     private void gcHold() {
-        if (Json.text(cluster.find(API + "gc/hold"), "held").equals("true")) {
+        if (cluster.flag(API + "gc/hold", "held")) {
             report.failed(
                     "gc-hold",
                     "the GC safe point is withheld after a restore or force-new-cluster; pd-server"
@@ -263,7 +260,7 @@ final class MigrationChecks {
     private void records() {
         try {
             for (Object record : UnloadableRecords.find(cluster)) {
-                boolean blocks = Json.text(record, "blocks_scheduling").equals("true");
+                boolean blocks = Fields.flag(record, "blocks_scheduling");
                 report.add(
                         "records",
                         blocks ? CheckReport.Verdict.FAILED : CheckReport.Verdict.WARNING,
@@ -296,7 +293,7 @@ final class MigrationChecks {
                     shell.pdctl("store maintenance end", id));
         }
         for (StoreStatus store : StoreStatus.list(cluster.find(API + "stores"))) {
-            if (store.isOffline()) {
+            if (store.requireState().isOffline()) {
                 String id = store.idText();
                 report.failed(
                         "stores",
@@ -489,7 +486,8 @@ final class MigrationChecks {
     }
 
     private void regionsFit(double heapBytes) {
-        long regions = JsonNumbers.unsigned(cluster.find(API + "regions/count"), "count");
+        Object counted = cluster.find(API + "regions/count");
+        long regions = counted == null ? 0 : Fields.unsigned(counted, "count");
         RegionHeap needed = new RegionHeap(regions, keyBytes);
         long capacity = needed.capacity((long) heapBytes);
         if (needed.outgrows((long) heapBytes)) {

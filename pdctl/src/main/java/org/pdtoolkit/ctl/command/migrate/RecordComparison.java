@@ -3,7 +3,6 @@ package org.pdtoolkit.ctl.command.migrate;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.JsonNumbers;
+import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.units.PdRelease;
 
 /** Compares the {@link ClusterRecord} from before a move with the current one. */
@@ -73,8 +72,8 @@ final class RecordComparison {
     }
 
     private void number(String name, int expectedSign, String verb) {
-        long old = JsonNumbers.unsigned(before, name);
-        long now = JsonNumbers.unsigned(after, name);
+        long old = Fields.unsigned(before, name);
+        long now = Fields.unsigned(after, name);
         if (Integer.signum(Long.compareUnsigned(now, old)) == expectedSign) {
             report.ok(name, verb + " " + Long.toUnsignedString(now));
         } else {
@@ -114,15 +113,9 @@ final class RecordComparison {
             // A release lists the GC worker's target; pd-node lists how far the services let it go.
             items.values().stream()
                     .filter(point -> Json.field(point, "expired_at") != null)
-                    .min(
-                            (a, b) ->
-                                    Long.compareUnsigned(
-                                            JsonNumbers.unsigned(a, "safe_point"),
-                                            JsonNumbers.unsigned(b, "safe_point")))
-                    .map(
-                            lowest ->
-                                    Collections.singletonMap(
-                                            "safe_point", Json.field(lowest, "safe_point")))
+                    .map(point -> Fields.unsigned(point, "safe_point"))
+                    .min(Long::compareUnsigned)
+                    .map(lowest -> Map.of("safe_point", Json.unsigned(lowest)))
                     .ifPresent(lowest -> items.replace("service gc_worker", lowest));
         }
         return items;
@@ -132,6 +125,8 @@ final class RecordComparison {
         if (Json.list(before, ClusterRecord.UNREPORTED).contains(section)
                 || Json.list(after, ClusterRecord.UNREPORTED).contains(section)) {
             report.ok(section, "not compared: this release of pd-server does not report them");
+        } else if (!(Json.field(before, section) instanceof Map)) {
+            report.failed(section, "not compared: the record lacks them", "use a complete record");
         } else {
             items(section, comparable(before, section), comparable(after, section));
         }
@@ -171,19 +166,19 @@ final class RecordComparison {
                             ? holds(old.get(name), now.get(name))
                             : old.containsKey(name) == now.containsKey(name)
                                     && equal(old.get(name), now.get(name));
+            String change = name + " was " + text(old.get(name)) + " and is " + text(now.get(name));
             if (!same && isProvisional(name, old.get(name), now.get(name))) {
                 report.warning(
                         section,
-                        name + " was " + text(old.get(name)) + " and is " + text(now.get(name)),
+                        change,
                         "expected until scheduling starts, once the stores have reported");
             } else if (!same && isReset(name, now.get(name))) {
                 report.warning(
                         section,
-                        name + " was " + text(old.get(name)) + " and is " + text(now.get(name)),
+                        change,
                         "pd-server 7.1 and 8.1 do this at each leader change; set it again");
             } else if (!same) {
-                differences.add(
-                        name + " was " + text(old.get(name)) + " and is " + text(now.get(name)));
+                differences.add(change);
             }
         }
         if (differences.isEmpty()) {
@@ -222,16 +217,14 @@ final class RecordComparison {
     /** Returns whether a safe point has not gone back, or was free to disappear. */
     private static boolean holds(Object old, Object now) {
         if (now == null) {
-            long expiry = JsonNumbers.unsigned(old, "expired_at");
+            long expiry = Fields.unsignedOrZero(old, "expired_at");
             // A release lists no gc_worker before the first round of GC.
             return expiry == 0
-                    ? JsonNumbers.unsigned(old, "safe_point") == 0
+                    ? Fields.unsigned(old, "safe_point") == 0
                     : expiry <= Instant.now().getEpochSecond();
         }
-        return Long.compareUnsigned(
-                        JsonNumbers.unsigned(now, "safe_point"),
-                        JsonNumbers.unsigned(old, "safe_point"))
-                >= 0;
+        long before = old == null ? 0 : Fields.unsigned(old, "safe_point");
+        return Long.compareUnsigned(Fields.unsigned(now, "safe_point"), before) >= 0;
     }
 
     private static String text(Object value) {
