@@ -111,6 +111,7 @@ class TiflashTest {
         assertEquals(exit, cli.exit(), cli.err());
         assertTrue(cli.err().contains(text), cli.err());
         assertEquals(exit == 7, cli.out().contains("tiflash_starting"), cli.out());
+        assertEquals(exit == 7, cli.out().contains("5 starting (TiFlash)"), cli.out());
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -127,11 +128,23 @@ public record OutageVerdict(
                                 message,
                                 lost.count(),
                                 List.copyOf(starting.keySet()),
-                                lost.examples()));
+                                lost.examples().stream()
+                                        .map(one -> starting(one, starting.keySet()))
+                                        .toList()));
             }
         }
         return new OutageVerdict(
                 stores, regions, affected, all, unconfirmed, drState, needsAsync, warnings);
+    }
+
+    /** Corrects the state of stores that the check was told to treat as if in maintenance. */
+    private static Example starting(Example example, Set<Long> ids) {
+        String detail = example.detail();
+        for (long id : ids) {
+            String store = Long.toUnsignedString(id);
+            detail = detail.replaceFirst("\\b" + store + " in maintenance", store + " starting");
+        }
+        return new Example(example.region(), detail);
     }
 
     /** Returns this verdict with another warning. */
