@@ -8,6 +8,7 @@ import org.pdtoolkit.ctl.cli.Script;
 import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.ProcessExit;
 import org.pdtoolkit.ctl.command.CommandRunner;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.shell.Shell;
@@ -20,11 +21,8 @@ public final class Main {
 
     /** Runs pdctl and exits the JVM with the resulting {@link ExitCode}. */
     public static void main(String[] args) {
-        Console console = ProcessStreams.console();
-        if (console.tty().err()) {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> endLine(console), "pdctl-break"));
-        }
-        int exit = run(args, console);
+        ProcessExit.install();
+        int exit = run(args, ProcessStreams.console());
         if (shellRan) {
             // Exit through System.exit so that the shutdown hooks run, because JLine has temporary
             // files to delete.
@@ -32,18 +30,7 @@ public final class Main {
         }
         // Halt directly, since all output is already flushed. System.exit would be slower, because
         // it searches every jar for a logger before it exits.
-        Runtime.getRuntime().halt(exit);
-    }
-
-    /**
-     * Shutdown hook that prints a newline after Ctrl-C, so that the user's shell does not print its
-     * prompt right after the ^C. The shell adds that newline only for a process killed by SIGINT,
-     * but the JVM handles the signal and exits. A normal exit halts the JVM and skips this hook.
-     */
-    private static void endLine(Console console) {
-        if (!shellRan) {
-            console.note("");
-        }
+        ProcessExit.halt(exit);
     }
 
     /**

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -24,6 +25,10 @@ class StartTest {
     /** Runs pdctl in a new JVM, with its output redirected to files. */
     private Cli process(ProcessBuilder.Redirect in, List<String> jvm, String... words)
             throws IOException, InterruptedException {
+        return finished(new ProcessBuilder(java(jvm, words)), in);
+    }
+
+    private static List<String> java(List<String> jvm, String... words) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
@@ -31,7 +36,7 @@ class StartTest {
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.add("org.pdtoolkit.ctl.Main");
         command.addAll(List.of(words));
-        return finished(new ProcessBuilder(command), in);
+        return command;
     }
 
     private Cli finished(ProcessBuilder builder, ProcessBuilder.Redirect in)
@@ -79,6 +84,33 @@ class StartTest {
                             ".HealthCommand",
                             "java.util.logging.Logger ")) {
                 assertFalse(cli.err().contains(unwanted), unwanted);
+            }
+        }
+    }
+
+    /** Bash continues a script after a command that has handled SIGINT and exited with 130. */
+    @Test
+    void ctrlCEndsTheCallingScript() throws Exception {
+        try (PdServer pd = PdServer.start().stall("GET /pd/api/v1/members")) {
+            Path next = directory.resolve("next");
+            // Python gives the script a process group, and restores SIGINT, which a test run in
+            // the background ignores.
+            String python =
+                    "import os, signal, sys; os.setsid(); signal.signal(2, signal.SIG_DFL);"
+                            + " os.execvp('bash', sys.argv[1:])";
+            List<String> command = new ArrayList<>(List.of("python3", "-c", python, "bash", "-c"));
+            command.addAll(List.of("\"$@\"; touch \"$0\"", next.toString()));
+            command.addAll(java(List.of(), "-u", pd.url(), "--timeout", "1h", "member"));
+            assumeTrue(new ProcessBuilder("sh", "-c", "command -v python3").start().waitFor() == 0);
+            Process script = new ProcessBuilder(command).start();
+            try {
+                pd.awaitRequest("GET /pd/api/v1/members");
+                new ProcessBuilder("bash", "-c", "kill -INT -- -" + script.pid()).start().waitFor();
+
+                assertEquals(130, script.waitFor());
+                assertFalse(Files.exists(next));
+            } finally {
+                script.destroyForcibly();
             }
         }
     }

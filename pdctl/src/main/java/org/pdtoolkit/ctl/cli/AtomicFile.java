@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Function;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ProcessExit;
 
 /**
  * A file that replaces its target only when it is complete and on disk. Until {@link #commit}, the
@@ -21,7 +22,7 @@ import org.pdtoolkit.ctl.client.CtlException;
  */
 public final class AtomicFile implements Closeable {
     private final Path target;
-    private final Thread hook = new Thread(this::discard, "pdctl-discard");
+    private final Runnable hook = this::discard;
     private Path temporary;
     private FileChannel channel;
     private boolean discarded;
@@ -69,7 +70,7 @@ public final class AtomicFile implements Closeable {
     }
 
     public synchronized void open() throws IOException {
-        Runtime.getRuntime().addShutdownHook(hook);
+        ProcessExit.addCleanUp(hook);
         // createTempFile restricts the mode to 0600. pd-backup knows this name pattern.
         temporary = Files.createTempFile(target.getParent(), ".pdctl-", ".part");
         channel = FileChannel.open(temporary, StandardOpenOption.WRITE);
@@ -124,11 +125,7 @@ public final class AtomicFile implements Closeable {
     @Override
     public void close() throws IOException {
         discard();
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
-            // The JVM is shutting down, and the hook is running or has run.
-        }
+        ProcessExit.removeCleanUp(hook);
         if (channel != null) {
             channel.close();
         }

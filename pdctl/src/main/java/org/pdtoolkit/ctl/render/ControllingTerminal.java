@@ -5,6 +5,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import org.pdtoolkit.ctl.client.ProcessExit;
 
 /** Prompts on the process's controlling terminal, even if the standard streams are redirected. */
 public final class ControllingTerminal {
@@ -31,13 +32,13 @@ public final class ControllingTerminal {
 
     private static String readHidden(RandomAccessFile terminal, String question)
             throws IOException {
-        Thread restore = new Thread(() -> setEcho(true), "pdctl-echo");
-        Runtime.getRuntime().addShutdownHook(restore);
+        Runnable restore = () -> setEcho(true);
+        ProcessExit.addCleanUp(restore);
         try {
             return setEcho(false) ? readLine(terminal, question) : null;
         } finally {
             setEcho(true);
-            Runtime.getRuntime().removeShutdownHook(restore);
+            ProcessExit.removeCleanUp(restore);
             terminal.write('\n');
         }
     }

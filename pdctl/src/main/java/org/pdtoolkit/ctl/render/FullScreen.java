@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ProcessExit;
 
 /**
  * The terminal's alternate screen, with keys that arrive without Enter. Closing it, or a signal
@@ -19,7 +20,7 @@ public final class FullScreen implements AutoCloseable {
 
     private final Console console;
     private final Keyboard keyboard;
-    private final Thread hook = new Thread(this::restore, "pdctl-restore");
+    private final Runnable hook = this::restore;
 
     /** The terminal mode to restore; empty if keys cannot be read. */
     private final String savedMode;
@@ -31,7 +32,7 @@ public final class FullScreen implements AutoCloseable {
         this.console = console;
         keyboard = new Keyboard(console.in());
         savedMode = console.tty().in() && console.canRedraw() ? stty("-g") : "";
-        Runtime.getRuntime().addShutdownHook(hook);
+        ProcessExit.addCleanUp(hook);
         start();
     }
 
@@ -72,11 +73,7 @@ public final class FullScreen implements AutoCloseable {
     @Override
     public void close() {
         restore();
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
-            // The JVM is already shutting down.
-        }
+        ProcessExit.removeCleanUp(hook);
     }
 
     private synchronized void restore() {

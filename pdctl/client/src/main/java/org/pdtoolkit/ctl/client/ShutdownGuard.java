@@ -14,14 +14,14 @@ public final class ShutdownGuard {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Cancellation cancellation = Cancellation.current();
     private final Thread command = Thread.currentThread();
-    private final Thread hook = new Thread(this::onSignal, "pdctl-cleanup");
+    private final Runnable hook = this::onSignal;
 
     private ShutdownGuard() {}
 
     /** Runs a part of the current thread's command under a guard. */
     public static void run(Runnable action) {
         ShutdownGuard guard = new ShutdownGuard();
-        Runtime.getRuntime().addShutdownHook(guard.hook);
+        ProcessExit.addCleanUp(guard.hook);
         try {
             action.run();
         } finally {
@@ -52,10 +52,6 @@ public final class ShutdownGuard {
 
     private void close() {
         closed.countDown();
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
-            // The JVM is shutting down, and the hook is running.
-        }
+        ProcessExit.removeCleanUp(hook);
     }
 }
