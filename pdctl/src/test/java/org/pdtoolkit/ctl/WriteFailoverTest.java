@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,10 @@ class WriteFailoverTest {
                 .exit();
     }
 
+    private static long writes(PdServer member) {
+        return member.requests().stream().filter(request -> !request.startsWith("GET ")).count();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "503, [PD:apiutil:ErrRedirectNoLeader]redirect finds no leader, 1",
@@ -46,7 +51,8 @@ class WriteFailoverTest {
         try (PdServer first = PdServer.start().on(WRITE, status, message);
                 PdServer second = PdServer.start().on(WRITE, 200, "")) {
             assertEquals(repeats == 1, write(first, second) == 0);
-            assertEquals(repeats, second.requests().size());
+            assertEquals(1, writes(first));
+            assertEquals(repeats, writes(second));
         }
     }
 
@@ -68,7 +74,8 @@ class WriteFailoverTest {
             new Cancellation().begin();
             Cancellation.orElse(
                     () -> grpc.change("put", "etcdserverpb.KV/Put", new ProtoMessage()), null);
-            assertEquals(repeats, second.calls().size());
+            assertEquals(1, Collections.frequency(first.calls(), "Put"));
+            assertEquals(repeats, Collections.frequency(second.calls(), "Put"));
         }
     }
 }

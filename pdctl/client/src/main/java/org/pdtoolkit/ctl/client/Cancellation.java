@@ -44,10 +44,17 @@ public final class Cancellation {
 
     /** Cancels the command: aborts its current I/O or sleep, and makes all later ones fail. */
     public void cancel() {
-        Closeable last;
         synchronized (this) {
             cancelled = true;
             notifyAll();
+        }
+        closeConnection();
+    }
+
+    /** Aborts the current I/O only. Any thread may call this method. */
+    void closeConnection() {
+        Closeable last;
+        synchronized (this) {
             last = open;
         }
         close(last);
@@ -104,7 +111,8 @@ public final class Cancellation {
         check();
     }
 
-    private synchronized void await(long millis) {
+    /** Sleeps, and returns false as soon as this instance is cancelled. */
+    synchronized boolean await(long millis) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         try {
             long left = millis;
@@ -116,6 +124,7 @@ public final class Cancellation {
             Thread.currentThread().interrupt();
             cancelled = true;
         }
+        return !cancelled;
     }
 
     /**

@@ -192,19 +192,28 @@ public final class GrpcCall {
             Consumer<ProtoMessage> reader) {
         String method = request.path().substring(1);
         List<Failures.Failure> failures = new ArrayList<>();
-        for (Endpoint endpoint : endpoints) {
+        Failover members = new Failover(connection, endpoints);
+        while (members.hasNext()) {
+            Endpoint endpoint = members.next(failures);
             boolean next = request.isRead();
             // With this header, a member without a leader refuses at once instead of waiting for
             // one.
-            boolean hasOther = !request.isRead() && failures.size() < endpoints.size() - 1;
+            boolean hasOther = !request.isRead() && members.hasNext();
             Request sent = hasOther ? request.withHeader("hasleader", "true") : request;
             try {
                 Transport transport = connection.transport();
                 GrpcReply reply =
-                        transport == null || reader != null
-                                ? send(endpoint, sent, message, reader)
-                                : transport.grpc(
-                                        endpoint, sent, message, connection.timeout().toNanos());
+                        members.send(
+                                endpoint,
+                                sent,
+                                () ->
+                                        transport == null || reader != null
+                                                ? send(endpoint, sent, message, reader)
+                                                : transport.grpc(
+                                                        endpoint,
+                                                        sent,
+                                                        message,
+                                                        connection.timeout().toNanos()));
                 if (reply.status() == GrpcStatus.OK) {
                     lastError = reply.error();
                     return reply.message();

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.client;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The HTTP client for a PD cluster. Tries the endpoints in order until one succeeds.
+ * The HTTP client for a PD cluster. Tries the endpoints in order until one succeeds; see {@link
+ * Failover}.
  *
  * <p>A read request is retried on the next member after any failure that may be specific to one
  * member. A write request is retried only if it was never sent or a member refused to handle it, so
@@ -302,17 +304,21 @@ public final class PdClient {
     /** Tries each member once. Returns {@code null} and fills {@code failures} if none succeeds. */
     private Response tryEachMember(
             Request request, BodyReader reader, long nanosMax, List<Failures.Failure> failures) {
-        int count = connection.endpoints().size();
-        int start = first;
-        for (int i = 0; i < count; i++) {
-            int index = (start + i) % count;
-            Endpoint endpoint = connection.endpoints().get(index);
+        List<Endpoint> order = new ArrayList<>(connection.endpoints());
+        Collections.rotate(order, -first);
+        Failover members = new Failover(connection, order);
+        while (members.hasNext()) {
+            Endpoint endpoint = members.next(failures);
             Failures.Failure failure;
             boolean next;
             try {
                 Cancellation.check();
-                Response answer = transport.http(endpoint, request, reader, nanosMax);
-                first = index;
+                Response answer =
+                        members.send(
+                                endpoint,
+                                request,
+                                () -> transport.http(endpoint, request, reader, nanosMax));
+                first = order.size() == 1 ? 0 : connection.endpoints().indexOf(endpoint);
                 if (answer.ok()) {
                     writeCount += request.isRead() ? 0 : 1;
                     return answer;

@@ -48,8 +48,10 @@ public record Probe(
                     ? measure(endpoint, connection, nanosMax)
                     : connection.transport().probe(endpoint, nanosMax);
         } catch (Dialer.NotSentException e) {
+            Failover.record(endpoint, e);
             failure = Failures.notSent(endpoint, e);
         } catch (IOException e) {
+            Failover.record(endpoint, e);
             failure = Failures.noResponse(PING, endpoint, e);
         }
         Cancellation.check();

@@ -13,6 +13,7 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Failover;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -34,7 +35,7 @@ import org.pdtoolkit.ctl.model.MemberStates.Status;
 public record Discovery(List<MemberReport> reports, List<NoResponse> silent) {
     private static final long PROBE_MILLIS_MIN = 5_000;
     private static final long PROBE_MILLIS_MAX = 15_000;
-    static final String LINEARIZABLE_READ = "/health?exclude=NOSPACE";
+    static final String LINEARIZABLE_READ = Failover.LINEARIZABLE_READ;
     private static final Pattern SERVER_ID =
             Pattern.compile("etcd_server_id\\{server_id=\"([0-9a-f]{1,16})\"");
     private static final Pattern CLUSTER_ID =

@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.model;
 
-import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +10,7 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Failover;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 
@@ -22,7 +22,6 @@ import org.pdtoolkit.ctl.client.PdClient;
  * <p>Not thread-safe; use only on the thread that runs commands.
  */
 public final class Reconnector {
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     /** What a member is good for, the best first. */
     private enum State {
@@ -154,6 +153,6 @@ public final class Reconnector {
     }
 
     private PdClient probe(List<Endpoint> endpoints) {
-        return new PdClient(given.withEndpoints(endpoints).withTimeout(PROBE_TIMEOUT));
+        return new PdClient(given.withEndpoints(endpoints).withTimeout(Failover.SILENCE_MAX));
     }
 }

@@ -7,6 +7,7 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.Failover;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.Discovery;
@@ -39,7 +40,7 @@ record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
         GrpcCall grpc = GrpcCall.rescuing(connection);
         List<CtlException> failures = new ArrayList<>();
         SnapshotSource newest = null;
-        for (Endpoint endpoint : connection.endpoints()) {
+        for (Endpoint endpoint : Failover.silentLast(connection.endpoints())) {
             try {
                 long local = revision(grpc, endpoint, true);
                 if (newest == null || local > newest.revision()) {
