@@ -1,11 +1,9 @@
 package org.pdtoolkit.ctl.command;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.ParsedCommand;
@@ -36,10 +34,7 @@ final class FullParser {
         parser.setExpandAtFiles(false);
         parser.setInterpolateVariables(false);
         parser.setOverwrittenOptionsAllowed(true);
-        // "table" is a command, and also a value of --output.
-        parser.setAllowSubcommandsAsOptionParameters(
-                Stream.of(words).anyMatch(word -> word.matches("(-.*)?table"))
-                        || hasListedValue(parser.getCommandSpec(), words));
+        parser.setAllowSubcommandsAsOptionParameters(true);
         try {
             return line(parser.parseArgs(words));
         } catch (ParameterException e) {
@@ -53,26 +48,6 @@ final class FullParser {
             String hint = ShellSyntaxHints.hint(words);
             throw hint == null ? wrong : CtlException.usage(wrong.getMessage(), hint);
         }
-    }
-
-    /** Returns whether a flag has one of its listed values that is also a subcommand's name. */
-    private static boolean hasListedValue(CommandSpec root, String[] words) {
-        CommandSpec spec = root;
-        for (int i = 0; i < words.length; i++) {
-            String[] parts = words[i].split("=", 2);
-            OptionSpec option = spec.optionsMap().get(parts[0]);
-            if (option != null && option.arity().max() > 0) {
-                String value = parts.length == 2 ? parts[1] : ++i < words.length ? words[i] : "";
-                if (spec.subcommands().containsKey(value)
-                        && option.completionCandidates() instanceof Collection<?> listed
-                        && listed.contains(value)) {
-                    return true;
-                }
-            } else if (spec.subcommands().containsKey(words[i])) {
-                spec = spec.subcommands().get(words[i]).getCommandSpec();
-            }
-        }
-        return false;
     }
 
     private static ParsedCommand line(ParseResult root) {

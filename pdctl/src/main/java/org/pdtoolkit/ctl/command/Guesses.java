@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.client.CtlException;
 
 /**
@@ -38,6 +39,9 @@ final class Guesses {
         }
         int verb =
                 noun + 1 + CommandTree.firstWord(Arrays.copyOfRange(words, noun + 1, words.length));
+        if (verb > noun + 1 && isValue(words[noun], words[verb - 1])) {
+            return words;
+        }
         if (verb > noun && words[verb].equals("list") && LISTS.contains(words[noun])) {
             List<String> rest = new ArrayList<>(Arrays.asList(words));
             rest.remove(verb);
@@ -48,6 +52,15 @@ final class Guesses {
             reject(words[noun].concat(" ").concat(words[verb]));
         }
         return words;
+    }
+
+    /**
+     * Returns whether the word before a possible verb is a flag of the command that has a value.
+     */
+    private static boolean isValue(String noun, String before) {
+        CommandNode command = CommandTree.topLevel(noun);
+        CommandNode.Flag flag = command == null ? null : command.flag(before);
+        return flag != null && flag.label() != null;
     }
 
     private static void reject(String typed) {

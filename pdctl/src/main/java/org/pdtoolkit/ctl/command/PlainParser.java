@@ -38,7 +38,7 @@ final class PlainParser {
                 if (flag.label() != null) {
                     i++;
                     value = i < words.length ? words[i] : "";
-                    if (value.isEmpty() || value.startsWith("-") || child(value) != null) {
+                    if (value.isEmpty() || value.startsWith("-")) {
                         return null;
                     }
                 }
