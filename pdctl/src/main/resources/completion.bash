@@ -58,6 +58,8 @@ _pdctl() {
             *) words+=" $word" ;;
         esac
     done
-    COMPREPLY+=($(compgen -W "$words" -- "$cur"))
+    local earlier=
+    [[ $skip != --columns || $cur != *,* ]] || earlier=${cur%,*},
+    COMPREPLY+=($(compgen -P "$earlier" -W "$words" -- "${cur:${#earlier}}"))
 }
 complete -F _pdctl pdctl

@@ -48,6 +48,10 @@ function __pdctl
             set values (string match -v -- '@*' $values)
         end
     end
+    if test "$skip" = --columns
+        set -l earlier (string replace -r -- '[^,]*$' '' (commandline -ct))
+        set values "$earlier"$values
+    end
     for value in $values
         switch $value
             case @files

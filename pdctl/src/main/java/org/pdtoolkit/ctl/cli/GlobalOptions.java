@@ -21,6 +21,7 @@ public final class GlobalOptions {
 
     public static final String YES = "--yes";
     public static final String NO_HEADERS = "--no-headers";
+    public static final String COLUMNS = "--columns";
 
     /** The flag that asks for table names in every output format. */
     public static final String NAMES = "--names";
@@ -76,6 +77,7 @@ public final class GlobalOptions {
                 "TiDB status port for table names; default: found through PD",
                 TIDB);
         value(root, null, "show table names also in a pipe and in JSON", NAMES);
+        value(root, "A,B", "only these columns of a list, in table, csv and tsv", COLUMNS);
         value(root, null, "omit the header line of table, csv and tsv", NO_HEADERS);
         value(root, null, "validate the change and show its effect, without applying it", DRY_RUN);
         value(root, null, "show the cause of an error", "--debug");

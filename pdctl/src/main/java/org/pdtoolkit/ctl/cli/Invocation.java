@@ -15,6 +15,7 @@ import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.preview.ChangePreview;
 import org.pdtoolkit.ctl.preview.DryRunView;
 import org.pdtoolkit.ctl.preview.Effect;
+import org.pdtoolkit.ctl.render.Columns;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Output;
@@ -36,15 +37,28 @@ public final class Invocation {
     private Supplier<List<Effect>> prediction = List::of;
 
     public Invocation(Session session, Settings settings, ParsedCommand line) {
+        this(session, settings, line, null);
+    }
+
+    /** Creates an invocation that prints the given columns of its list, unless they are null. */
+    public Invocation(Session session, Settings settings, ParsedCommand line, Columns columns) {
         this.session = session;
-        this.settings = settings;
+        // The command must produce its records, and not the layout of its own table.
+        this.settings = columns == null ? settings : settings.as(Format.TSV);
         this.line = line;
         this.output =
                 new Output(
                         session.console(),
                         settings.format(),
                         settings.jq(),
-                        !flag(GlobalOptions.NO_HEADERS));
+                        !flag(GlobalOptions.NO_HEADERS),
+                        columns);
+    }
+
+    /** Runs the command. */
+    public void run() {
+        line.action().run(this);
+        output.finish();
     }
 
     public Session session() {
@@ -191,7 +205,12 @@ public final class Invocation {
 
     private void showDryRun(List<Request> writes) {
         ChangePreview preview = preview(writes, this::predicted);
-        show(new DryRunView(writes, preview));
+        View view = new DryRunView(writes, preview);
+        if (flag(GlobalOptions.COLUMNS)) {
+            new Output(session.console(), null, null, true, null).show(view);
+        } else {
+            show(view);
+        }
         preview.unchecked().forEach(what -> note("not checked: " + what));
     }
 

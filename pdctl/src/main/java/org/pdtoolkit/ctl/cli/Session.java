@@ -48,6 +48,7 @@ public final class Session {
     private boolean interactive;
     private String location = "";
     private boolean ended;
+    private boolean used;
     private boolean timing;
     private int files;
     private final Map<List<Endpoint>, List<Request>> assumedWrites = new HashMap<>();
@@ -195,6 +196,7 @@ public final class Session {
         if (files == 0) {
             cancellation.begin();
         }
+        used = true;
         long start = System.nanoTime();
         boolean timed = timing;
         ExitCode exit = runner.run(this, line);
@@ -202,6 +204,11 @@ public final class Session {
             console.note("time: " + GoDuration.formatNanos(System.nanoTime() - start));
         }
         return exit;
+    }
+
+    /** Returns whether a line of the shell or a script has run. */
+    public boolean used() {
+        return used;
     }
 
     /** Runs a nested command with the given settings, then restores the session's settings. */

@@ -15,6 +15,7 @@ import org.pdtoolkit.ctl.client.ProxyFallback;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.ctl.model.UnregisteredStores;
+import org.pdtoolkit.ctl.render.Columns;
 import org.pdtoolkit.ctl.render.Console;
 
 /** Parses and runs a command line, and turns every failure into a message and an exit code. */
@@ -59,8 +60,18 @@ public final class CommandRunner implements Session.Runner {
                             line.has("--interact"));
             session.warnOfExposedSecrets(start.settings().connection());
             if (!start.command()) {
+                if (line.has(GlobalOptions.COLUMNS)) {
+                    throw CtlException.usage(
+                            "--columns needs a command",
+                            "in a script or the shell, add it to each line that prints a list");
+                }
                 session.use(start.settings());
-                return starter.run(session, start);
+                ExitCode exit = starter.run(session, start);
+                if (!session.used() && !session.interactive() && start.file() == null) {
+                    session.setLocation("");
+                    rejectLostCommand(line, words);
+                }
+                return exit;
             }
             if (start.file() != null) {
                 throw CtlException.usage(
@@ -73,6 +84,19 @@ public final class CommandRunner implements Session.Runner {
             return ErrorReport.print(session, words, e);
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             return ErrorReport.print(session, words, internalError(e));
+        }
+    }
+
+    /** Fails a call such as {@code pdctl -u $UNSET health}, which has otherwise done nothing. */
+    private static void rejectLostCommand(ParsedCommand line, String[] words) {
+        String last = words.length < 2 ? "" : words[words.length - 1];
+        if (CommandTree.TOP_LEVEL_NAMES.contains(last) && !last.equals(line.last("--output"))) {
+            throw CtlException.usage(
+                    "no command was given: '"
+                            + last
+                            + "' is the value of "
+                            + words[words.length - 2],
+                    "if the value comes from a shell variable, check that the variable is set");
         }
     }
 
@@ -140,9 +164,17 @@ public final class CommandRunner implements Session.Runner {
         if (settings.connection().isOffline()) {
             OfflineCommands.require(line);
         }
-        Invocation call = new Invocation(session, settings, line);
+        Columns columns =
+                line.has(GlobalOptions.COLUMNS) ? ListColumns.selected(line, settings) : null;
+        Invocation call = new Invocation(session, settings, line, columns);
+        if (columns == null && countsColumns(settings, line)) {
+            call.note(
+                    "the columns depend on the data and can change places; fix them with "
+                            + GlobalOptions.COLUMNS
+                            + " A,B");
+        }
         try {
-            line.action().run(call);
+            call.run();
         } catch (CtlException e) {
             int empty = call.arguments().indexOf("");
             if (empty >= 0 && e.is(Reason.MISSING_ROUTE)) {
@@ -155,6 +187,15 @@ public final class CommandRunner implements Session.Runner {
             }
             throw UnregisteredStores.clarify(call::failFastClient, withoutQuorum(call, e));
         }
+    }
+
+    /** Returns whether a script has only the positions of a list's default columns to go by. */
+    private static boolean countsColumns(Settings settings, ParsedCommand line) {
+        return settings.switches().contains(GlobalOptions.NO_HEADERS)
+                && settings.format() != null
+                && settings.format().isDelimited()
+                && settings.jq() == null
+                && ListColumns.of(String.join(" ", line.path())).isPresent();
     }
 
     /** A member without a leader reports any cluster as not bootstrapped, and asks for a TiKV. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.DependentValues;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.client.CtlException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -29,7 +30,8 @@ public final class Completion {
      * prefix.
      *
      * @param before the complete words to the left of the cursor
-     * @param begun the part of the word typed so far, used only to decide whether to suggest flags
+     * @param begun the part of the word typed so far, used only to decide whether to suggest flags,
+     *     and to continue a list of columns
      * @param names looks up dynamic candidates; called only when they are needed
      */
     public static List<Suggestion> of(
@@ -77,6 +79,10 @@ public final class Completion {
         List<Suggestion> words = new ArrayList<>();
         if (open != null) {
             addValues(words, CompletionValues.values(spec, open), names);
+            if (FullParser.name(open).equals(GlobalOptions.COLUMNS)) {
+                String earlier = begun.substring(0, begun.lastIndexOf(',') + 1);
+                words.replaceAll(word -> new Suggestion(earlier + word.text(), null));
+            }
         } else if (begun.startsWith("-")) {
             for (OptionSpec option : spec.options()) {
                 words.add(new Suggestion(FullParser.name(option), option.description()[0]));

@@ -84,7 +84,7 @@ final class CompletionCommand {
             }
             index++;
         }
-        addOptions(text, spec, HelpPage.ownFlags(spec), "            ");
+        addOptions(text, spec, CompletionValues.flagsOf(spec), "            ");
         text.append("            ;;\n");
         for (CommandSpec child : HelpPage.children(spec)) {
             addCases(child, text);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.CompletionSource;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Resources;
 import org.pdtoolkit.ctl.cli.ShellWords;
 import picocli.CommandLine.Model.ArgSpec;
@@ -26,6 +27,10 @@ final class CompletionValues {
      * is a placeholder for values that a {@link CompletionSource} looks up at run time.
      */
     static List<String> values(CommandSpec spec, ArgSpec arg) {
+        if (arg instanceof OptionSpec option
+                && FullParser.name(option).equals(GlobalOptions.COLUMNS)) {
+            return ListColumns.candidates(HelpPage.path(spec));
+        }
         Iterable<String> known = arg.completionCandidates();
         if (known instanceof CompletionSource live) {
             return List.of("@" + live.word());
@@ -35,6 +40,13 @@ final class CompletionValues {
             known.forEach(values::add);
         }
         return values.isEmpty() ? fromTable(spec, arg) : values;
+    }
+
+    /** Returns the flags whose values depend on the command: its own, and {@code --columns}. */
+    static List<OptionSpec> flagsOf(CommandSpec spec) {
+        List<OptionSpec> flags = new ArrayList<>(HelpPage.ownFlags(spec));
+        flags.add(spec.findOption(GlobalOptions.COLUMNS));
+        return flags;
     }
 
     /**

@@ -47,7 +47,7 @@ final class FishCompletion {
             }
             index++;
         }
-        addOptions(text, spec, HelpPage.ownFlags(spec), indent);
+        addOptions(text, spec, CompletionValues.flagsOf(spec), indent);
         HelpPage.children(spec).forEach(child -> addCases(child, text));
     }
 

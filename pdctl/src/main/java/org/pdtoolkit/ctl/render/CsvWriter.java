@@ -63,6 +63,17 @@ final class CsvWriter {
         return text.toString();
     }
 
+    /** Formats rows whose columns are fixed, after a header line if it is the first call. */
+    String fixed(List<String> columns, List<List<Object>> rows) {
+        StringBuilder text = new StringBuilder();
+        if (headers && names.isEmpty()) {
+            line(text, columns);
+        }
+        names = Set.copyOf(columns);
+        rows.forEach(row -> line(text, row));
+        return text.toString();
+    }
+
     private void line(StringBuilder text, List<?> cells) {
         String separator = "";
         for (Object value : cells) {

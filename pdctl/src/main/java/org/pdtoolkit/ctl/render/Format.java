@@ -34,6 +34,11 @@ public enum Format {
         return word;
     }
 
+    /** Returns whether this is CSV or TSV. */
+    public boolean isDelimited() {
+        return this == CSV || this == TSV;
+    }
+
     /** Returns the names of all formats. */
     public static List<String> words() {
         List<String> words = new ArrayList<>();

@@ -35,6 +35,7 @@ final class Jq {
             JqBuiltins.load(VERSION, text -> System.err.println(SafeText.lines(text)));
 
     private final JsonQuery query;
+    private final String plain;
 
     /**
      * Compiles an expression.
@@ -42,7 +43,7 @@ final class Jq {
      * @throws CtlException if it is invalid
      */
     Jq(String expression) {
-        String plain = JqSyntax.rewrite(expression);
+        plain = JqSyntax.rewrite(expression);
         try {
             query = JsonQuery.compile(plain, VERSION);
         } catch (JsonProcessingException e) {
@@ -63,6 +64,14 @@ final class Jq {
         return CtlException.usage(
                 "'" + expression + "' is not a valid jq expression: " + why,
                 "for example: pdctl member --jq '.members[].name'");
+    }
+
+    /**
+     * Returns the results as one value: the list of an iteration's results, however many there are,
+     * or else the only result.
+     */
+    Object whole(List<Object> results) {
+        return results.size() == 1 && !JqIteration.iterates(plain) ? results.get(0) : results;
     }
 
     /** Returns all results of the expression for a value. */

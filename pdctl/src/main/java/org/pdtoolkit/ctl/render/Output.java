@@ -13,6 +13,7 @@ public final class Output {
     private final Format format;
     private final Jq jq;
     private final boolean headers;
+    private final Columns columns;
     private CsvWriter sheet;
     private boolean first = true;
 
@@ -23,10 +24,12 @@ public final class Output {
      *     output, except that some results are shown as a table on a terminal.
      * @param jq a filter for each result, or {@code null}
      * @param headers whether tables, CSV and TSV have a header line
+     * @param columns the columns to print as a table, CSV or TSV; {@code null} for the default
      * @throws CtlException if the filter is invalid; this is detected before the command sends any
      *     request
      */
-    public Output(Console console, Format format, String jq, boolean headers) {
+    public Output(Console console, Format format, String jq, boolean headers, Columns columns) {
+        this.columns = columns;
         this.headers = headers;
         this.console = console;
         this.format = format;
@@ -36,7 +39,10 @@ public final class Output {
     /** Prints a result. */
     public void show(View view) {
         boolean human = format == null && jq == null && view.defaultsToTable();
-        if (format == Format.TABLE || human && console.tty().out()) {
+        // A list's command may also make a change, as 'store limit' does.
+        if (columns != null && !"success".equals(Json.field(view.tree(), "status"))) {
+            showRows(columns.rows(view));
+        } else if (format == Format.TABLE || human && console.tty().out()) {
             console.writeStyled(picture(view));
         } else {
             console.data(jq == null ? text(view) : filtered(jq.apply(view.tree())));
@@ -44,10 +50,26 @@ public final class Output {
         first = false;
     }
 
+    /** Prints the header of the selected columns, if the command has printed no result. */
+    public void finish() {
+        if (columns != null && first) {
+            showRows(List.of());
+        }
+    }
+
+    private void showRows(List<List<Object>> rows) {
+        if (format != null && format.isDelimited()) {
+            console.data(sheet(format == Format.TSV).fixed(columns.selected(), rows));
+        } else {
+            // Without a width, the table never wraps a row or turns it into a block.
+            console.writeStyled(columns.table(rows, headers && first).text(0, console.paint()));
+        }
+    }
+
     private String picture(View view) {
         Colors paint = console.paint();
         if (jq != null || !headers) {
-            Table table = jq == null ? view.table() : Table.of(whole(jq.apply(view.tree())));
+            Table table = jq == null ? view.table() : Table.of(jq.whole(jq.apply(view.tree())));
             Table shown = headers ? table : new Table(List.of(), table.rows());
             return shown.text(console.tty().columns(), paint);
         }
@@ -67,14 +89,14 @@ public final class Output {
     }
 
     /**
-     * Formats the results of the jq filter. If the only result is a list, a line-based format such
-     * as CSV prints one item per line.
+     * Formats the results of the jq filter. If the expression builds one list, a line-based format
+     * such as CSV prints one item per line.
      */
     private String filtered(List<Object> results) {
         if (format == null) {
             return lines(results);
         }
-        List<?> items = whole(results) instanceof List<?> list ? list : results;
+        List<?> items = jq.whole(results) instanceof List<?> list ? list : results;
         StringBuilder text = new StringBuilder();
         switch (format) {
             case RAW -> results.forEach(r -> text.append(plain(r)).append('\n'));
@@ -86,11 +108,6 @@ public final class Output {
             case TABLE -> throw new IllegalStateException("tables are rendered separately");
         }
         return text.toString();
-    }
-
-    /** Returns the only jq result if there is exactly one, and otherwise the list of results. */
-    private static Object whole(List<Object> results) {
-        return results.size() == 1 ? results.get(0) : results;
     }
 
     /** Formats a value like {@code jq -r}: strings have no quotes. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
@@ -107,7 +108,10 @@ public final class TimelinePrinter {
         gaps.stream().filter(gap -> !gap.beforeHistory()).map(this::event).forEach(lines::add);
         lines.addAll(events);
         lines.sort(Comparator.comparing(TimelineEvent::time));
-        if (!forPeople) {
+        if (call.flag(GlobalOptions.COLUMNS)) {
+            // One result, so that a table can align its rows.
+            call.show(new DaysView(lines, zone, heading, call.names()));
+        } else if (!forPeople) {
             Format format = call.settings().format();
             boolean flat = format == Format.CSV || format == Format.TSV;
             lines.forEach(event -> call.show(new EventView(event, !flat, call.names())));

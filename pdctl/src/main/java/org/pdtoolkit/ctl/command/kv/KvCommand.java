@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.kv;
 import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.ShellCommands;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -83,7 +84,9 @@ public final class KvCommand {
             throw usage(String.join(" and ", exclusive) + " cannot be combined");
         }
         if (call.flag(VALUE_ONLY)
-                && (call.option("--output") != null || call.settings().jq() != null)) {
+                && (call.option("--output") != null
+                        || call.flag(GlobalOptions.COLUMNS)
+                        || call.settings().jq() != null)) {
             throw usage(VALUE_ONLY + " prints the stored bytes, so it takes neither -o nor --jq");
         }
         boolean prefix = call.flag(PREFIX);
