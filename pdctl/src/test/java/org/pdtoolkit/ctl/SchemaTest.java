@@ -113,6 +113,8 @@ class SchemaTest {
         // MigrateTest and TiupTest check these, because they have the cluster and the mirror.
         tried.addAll(List.of("migrate plan", "migrate leader", "migrate save-regions"));
         tried.addAll(List.of("migrate pin", "tiup publish"));
+        // EverydayTasksTest has the settings for this one.
+        tried.add("config show changed");
         assertEquals(schemas.keySet(), tried);
 
         lines.forEach(this::assertFits);

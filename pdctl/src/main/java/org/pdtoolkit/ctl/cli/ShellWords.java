@@ -68,6 +68,21 @@ public final class ShellWords {
         return -1;
     }
 
+    /** Returns a line without the unquoted semicolon with which users of SQL end a command. */
+    public static String withoutFinalSemicolon(String line) {
+        ShellWords scanner = new ShellWords();
+        int semicolon = -1;
+        for (int i = 0; i < line.length(); i++) {
+            char c = line.charAt(i);
+            boolean literal = scanner.quote != 0 || scanner.afterBackslash;
+            scanner.accept(c);
+            if (!scanner.inComment && (literal || !Character.isWhitespace(c))) {
+                semicolon = c == ';' && !literal ? i : -1;
+            }
+        }
+        return semicolon < 0 ? line : line.substring(0, semicolon);
+    }
+
     /** Scans the next character. Returns true if it is the newline that ends the command. */
     boolean accept(char c) {
         if (inComment) {

@@ -75,6 +75,27 @@ final class Guesses {
                     case "store drain", "store remove", "store rm", "store offline" ->
                             "'pdctl store delete ID' drains a store for good; before a"
                                     + " restart, use 'pdctl store maintenance begin ID'";
+                    case "store evict", "store evict-leader", "store evict-leaders" ->
+                            "'pdctl scheduler add evict-leader-scheduler ID' moves a store's"
+                                    + " leaders away; before a restart, use"
+                                    + " 'pdctl store maintenance begin ID'";
+                    case "region move", "region transfer" ->
+                            "'pdctl operator add transfer-peer REGION FROM TO' moves a replica,"
+                                    + " and 'pdctl operator add transfer-leader REGION STORE'"
+                                    + " the leader";
+                    case "placement",
+                            "policy",
+                            "pin",
+                            "config placement",
+                            "config policy",
+                            "region pin",
+                            "store pin" ->
+                            "TiDB's placement policies keep a table in a zone: CREATE PLACEMENT"
+                                    + " POLICY p LEADER_CONSTRAINTS=\"[+zone=z1]\"; ALTER"
+                                    + " TABLE t PLACEMENT POLICY=p; see 'pdctl help placement'";
+                    case "config default", "config defaults", "config changed", "config unset" ->
+                            "'pdctl config show changed' lists the settings that differ from their"
+                                    + " defaults, and 'pdctl config reset KEY' restores one";
                     default -> null;
                 };
         if (hint != null) {

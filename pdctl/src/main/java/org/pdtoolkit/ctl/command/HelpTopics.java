@@ -37,7 +37,7 @@ final class HelpTopics {
     private static final String SHELL_PAGE =
             """
             pdctl without a command starts the shell. A line is a command, with or without
-            the word pdctl. The prompt names the address or context, and the PD leader.
+            the word pdctl and a final ;. The prompt names the cluster and the PD leader.
 
               output table            print tables, also in a pipe or a file
               store | grep Down       pipe the output to a program, which sh runs
@@ -56,6 +56,25 @@ final class HelpTopics {
             A pipe or a file gets JSON, unless 'output table' is set. A destructive command
             asks wherever its output goes. If the shell's member stops responding or is cut
             off, the shell turns to another member of the same cluster, and says so.
+            """;
+
+    private static final String PLACEMENT = "placement";
+
+    private static final String PLACEMENT_PAGE =
+            """
+            To keep a table's leaders or replicas in a zone, give it a placement policy in
+            TiDB. TiDB writes the placement rules, and keeps them up to date when the table
+            is truncated or gets partitions.
+
+              CREATE PLACEMENT POLICY in_z1 LEADER_CONSTRAINTS="[+zone=z1]" FOLLOWERS=2;
+              ALTER TABLE shop.orders PLACEMENT POLICY=in_z1;
+
+            To undo it:
+
+              ALTER TABLE shop.orders PLACEMENT POLICY=DEFAULT;
+
+            'pdctl label' lists the labels of the stores, and 'pdctl table shop.orders' shows
+            the table's rules and its leaders by zone.
             """;
 
     private HelpTopics() {}
@@ -93,7 +112,7 @@ final class HelpTopics {
     }
 
     static boolean has(String topic) {
-        return GROUPS.containsKey(topic) || List.of(FLAGS, SHELL, ALL).contains(topic);
+        return GROUPS.containsKey(topic) || List.of(FLAGS, SHELL, PLACEMENT, ALL).contains(topic);
     }
 
     /** Returns the names of the help topics. */
@@ -101,6 +120,7 @@ final class HelpTopics {
         List<String> names = new ArrayList<>(GROUPS.keySet());
         names.add(FLAGS);
         names.add(SHELL);
+        names.add(PLACEMENT);
         names.add(ALL);
         return names;
     }
@@ -118,7 +138,8 @@ final class HelpTopics {
                         .sorted()
                         .collect(Collectors.joining(", ")));
         return text.append("Example: pdctl -u http://127.0.0.1:2379 top\n")
-                .append("More help: pdctl help COMMAND|all|flags|shell; exit codes: man pdctl\n")
+                .append(
+                        "More help: pdctl help COMMAND|all|flags|shell|placement; exit codes: man pdctl\n")
                 .toString();
     }
 
@@ -126,6 +147,9 @@ final class HelpTopics {
     static String page(CommandSpec root, String topic) {
         if (topic.equals(SHELL)) {
             return SHELL_PAGE;
+        }
+        if (topic.equals(PLACEMENT)) {
+            return PLACEMENT_PAGE;
         }
         StringBuilder text = new StringBuilder();
         if (topic.equals(FLAGS)) {

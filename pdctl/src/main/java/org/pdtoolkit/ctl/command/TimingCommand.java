@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.command;
 
 import java.util.List;
+import java.util.Locale;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Session;
@@ -23,7 +24,8 @@ final class TimingCommand {
     }
 
     private static void run(Invocation call) {
-        List<String> words = call.arguments();
+        List<String> words =
+                call.arguments().stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
         if (!words.isEmpty() && !STATES.contains(words.get(0))) {
             throw CtlException.usage(
                     "'" + words.get(0) + "' is not a valid state; expected on or off",

@@ -219,7 +219,8 @@ public final class Console {
             return;
         }
         StringBuilder lines = new StringBuilder();
-        for (String line : text.lines().toList()) {
+        for (String whole : text.lines().toList()) {
+            String line = SafeText.fitted(whole, tty.columns());
             // After a full line the cursor is on its last character, which erasing would remove.
             int width = SafeText.width(line.replaceAll("\033\\[[\\d;]*m", ""));
             lines.append(line)

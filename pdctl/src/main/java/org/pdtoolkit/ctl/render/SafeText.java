@@ -1,5 +1,7 @@
 package org.pdtoolkit.ctl.render;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jline.utils.WCWidth;
 
 /**
@@ -110,5 +112,34 @@ public final class SafeText {
     public static String cell(String line, int columns) {
         String shown = width(line) < columns ? line : cut(line, columns - 2) + "~";
         return shown + " ".repeat(Math.max(0, columns - width(shown)));
+    }
+
+    /**
+     * Truncates a line that is too wide, and marks the cut with a {@code ~}, so that the rest of an
+     * address or a number is not taken for the whole. Colours take no room and are kept.
+     */
+    public static String fitted(String line, int columns) {
+        if (columns <= 0 || width(Styles.ANY.matcher(line).replaceAll("")) <= columns) {
+            return line;
+        }
+        StringBuilder kept = new StringBuilder();
+        int room = columns - 1;
+        Matcher style = Styles.ANY.matcher(line);
+        for (int from = 0; from < line.length(); ) {
+            boolean styled = style.find(from);
+            String part = line.substring(from, styled ? style.start() : line.length());
+            if (room >= 0) {
+                kept.append(width(part) > room ? cut(part, room) + "~" : part);
+            }
+            room -= width(part);
+            kept.append(styled ? style.group() : "");
+            from = styled ? style.end() : line.length();
+        }
+        return kept.toString();
+    }
+
+    /** Compiles the pattern on first use, because every command loads the outer class. */
+    private static final class Styles {
+        static final Pattern ANY = Pattern.compile("\033\\[[\\d;]*m");
     }
 }

@@ -139,6 +139,6 @@ public final class Sections {
     }
 
     private String cut(String text) {
-        return SafeText.cut(text, screen.width());
+        return SafeText.fitted(text, screen.width());
     }
 }

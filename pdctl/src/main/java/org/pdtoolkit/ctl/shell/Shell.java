@@ -247,7 +247,7 @@ public final class Shell {
             if (lines.size() > 1 && !line.isBlank()) {
                 session.console().note("> " + line);
             }
-            ExitCode exit = Redirection.run(session, line);
+            ExitCode exit = Redirection.run(session, ShellWords.withoutFinalSemicolon(line));
             List<String> rest = lines.subList(i + 1, lines.size());
             long left = rest.stream().filter(l -> !l.isBlank()).count();
             if (exit != ExitCode.OK && left > 0) {

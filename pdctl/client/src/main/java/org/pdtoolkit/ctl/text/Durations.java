@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.text;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.units.GoDuration;
@@ -37,5 +38,19 @@ public final class Durations {
                     "for example 500ms, 30s or 1m30s");
         }
         return Duration.ofNanos(nanos);
+    }
+
+    /**
+     * Converts a duration such as {@code 10m} to seconds, for an argument that also takes a plain
+     * number of them. Returns any other text unchanged.
+     */
+    public static String inSeconds(String text) {
+        try {
+            return BigDecimal.valueOf(GoDuration.parseNanos(text), 9)
+                    .stripTrailingZeros()
+                    .toPlainString();
+        } catch (IllegalArgumentException notADuration) {
+            return text;
+        }
     }
 }

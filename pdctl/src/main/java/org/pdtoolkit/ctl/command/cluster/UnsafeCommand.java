@@ -1,6 +1,5 @@
 package org.pdtoolkit.ctl.command.cluster;
 
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,7 @@ import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
-import org.pdtoolkit.units.GoDuration;
+import org.pdtoolkit.ctl.text.Durations;
 
 /**
  * {@code unsafe}: recovers regions that lost their quorum, and deletes invalid records. Both can
@@ -44,7 +43,7 @@ public final class UnsafeCommand {
                         .option(
                                 "--plan-execution-timeout",
                                 "SECONDS",
-                                "timeout for each recovery step")
+                                "timeout for each recovery step, such as 60 or 1m")
                         .flag("--auto-detect", "detect the failed stores")
                         .flag(
                                 "--disable-paranoid-check",
@@ -141,7 +140,7 @@ public final class UnsafeCommand {
         if (text == null) {
             return;
         }
-        String seconds = inSeconds(text);
+        String seconds = Durations.inSeconds(text);
         if (!seconds.matches("[1-9]\\d{0,8}")) {
             throw CtlException.usage(
                     "'"
@@ -153,17 +152,6 @@ public final class UnsafeCommand {
                     "for example: " + EXAMPLE + " --" + name + " 300");
         }
         body.put(name, new Json.Num(seconds));
-    }
-
-    /** Converts a duration such as {@code 10m} to seconds, and returns any other text unchanged. */
-    private static String inSeconds(String text) {
-        try {
-            return BigDecimal.valueOf(GoDuration.parseNanos(text), 9)
-                    .stripTrailingZeros()
-                    .toPlainString();
-        } catch (IllegalArgumentException notADuration) {
-            return text;
-        }
     }
 
     private static void show(Invocation call) {

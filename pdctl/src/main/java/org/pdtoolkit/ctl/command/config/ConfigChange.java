@@ -55,6 +55,7 @@ final class ConfigChange {
                         new DependentValues(
                                 List.of(), typed -> SettingValues.examples(typed.get(0))))
                 .dashedArguments()
+                .about("'pdctl config reset KEY' restores the default.")
                 .example(
                         "pdctl config set leader-schedule-limit 8",
                         "pdctl config set schedule.max-merge-region-size 54")
@@ -76,8 +77,12 @@ final class ConfigChange {
         Arguments.require(call, "pdctl config set leader-schedule-limit 8", "KEY", "VALUE");
         String key = call.argument(0);
         String text = call.argument(1);
-        Object value = SettingValues.parse(key, text);
-        if (key.equals(REPLICAS) && value instanceof Json.Num wanted) {
+        set(call, key, text, SettingValues.parse(key, text));
+    }
+
+    /** Changes a setting to a JSON value, which error messages quote as {@code text}. */
+    static void set(Invocation call, String key, String text, Object value) {
+        if (SettingValues.name(key).equals(REPLICAS) && value instanceof Json.Num wanted) {
             warnIfFewerReplicas(call, wanted);
         }
         try {
@@ -120,7 +125,7 @@ final class ConfigChange {
         return SettingValues.flatten("", call.client().jsonIfServed("get the configuration", path));
     }
 
-    private static CtlException withSuggestion(CtlException e, List<Setting> settings, String key) {
+    static CtlException withSuggestion(CtlException e, List<Setting> settings, String key) {
         String meant = SettingValues.closest(settings, key);
         return meant.isEmpty() || meant.equals(key)
                 ? e.withHint("'pdctl config show all' lists the settings")

@@ -22,6 +22,9 @@ final class PlacementRules {
 
     static CommandNode node() {
         return CommandNode.group("placement-rules", "Shows and changes the placement rules.")
+                .about(
+                        "To keep a table's leaders in a zone, use a placement policy in TiDB;"
+                                + " 'pdctl help placement' has the SQL.")
                 .with(
                         CommandNode.command(
                                         "enable",

@@ -79,7 +79,11 @@ final class SchedulingWaits {
 
     private static void store(Invocation call) {
         String id = Ids.decimal(call.argument(0), "store id", "pdctl wait store 4 Tombstone");
-        String state = call.argument(1);
+        String state =
+                STATES.stream()
+                        .filter(call.argument(1)::equalsIgnoreCase)
+                        .findFirst()
+                        .orElse(call.argument(1));
         if (!STATES.contains(state)) {
             throw CtlException.usage(
                     "'" + state + "' is not a valid state; expected Up, Offline or Tombstone",

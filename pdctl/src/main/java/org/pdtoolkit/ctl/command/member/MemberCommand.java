@@ -68,9 +68,7 @@ public final class MemberCommand {
     private static void show(Invocation call) {
         MemberView view = MemberView.read(call.client());
         call.show(view);
-        if (call.isForPeople() && call.settings().format() == null) {
-            view.releases(call.settings().connection()).forEach(call::note);
-        }
+        view.noteReleases(call);
     }
 
     private static void leader(Invocation call) {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.ctl.cli.CommandNode;
+import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
@@ -19,12 +20,7 @@ import org.pdtoolkit.ctl.render.TableView;
 record MemberList(PdClient client, MemberView view) implements TableView {
     static CommandNode node() {
         return CommandNode.command(
-                        "list",
-                        "Lists the members with their role and health.",
-                        call ->
-                                call.show(
-                                        new MemberList(
-                                                call.client(), MemberView.read(call.client()))))
+                        "list", "Lists the members with their role and health.", MemberList::run)
                 .collectedWithoutLeader()
                 .schema("member list")
                 .about(
@@ -32,6 +28,12 @@ record MemberList(PdClient client, MemberView view) implements TableView {
                                 + " response, while 'member list' adds each member's role, health"
                                 + " and start time.")
                 .example("pdctl member list", "pdctl member list -o csv");
+    }
+
+    private static void run(Invocation call) {
+        MemberView view = MemberView.read(call.client());
+        call.show(new MemberList(call.client(), view));
+        view.noteReleases(call);
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
@@ -20,6 +21,7 @@ import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Colors;
+import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
@@ -96,8 +98,18 @@ record MemberView(String body, Supplier<MemberConditions> conditions) implements
         return table.text(screen.columns(), paint);
     }
 
-    /** Returns a sentence for each release of the toolkit that the members run. */
-    List<String> releases(Connection connection) {
+    /**
+     * Says below a table which members run which release of the toolkit. The other formats are for
+     * scripts, which must not wait for a request to each member.
+     */
+    void noteReleases(Invocation call) {
+        if (call.isForPeople()
+                || (call.settings().format() == Format.TABLE && call.settings().jq() == null)) {
+            releases(call.settings().connection()).forEach(call::note);
+        }
+    }
+
+    private List<String> releases(Connection connection) {
         Connection quick = connection.withTimeout(Duration.ofSeconds(1));
         List<Members.Member> members = Members.parse(body).members();
         List<String> releases = ParallelReads.map(members, member -> release(quick, member));

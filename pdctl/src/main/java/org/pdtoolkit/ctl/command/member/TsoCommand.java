@@ -13,6 +13,7 @@ import java.util.TimeZone;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -20,10 +21,11 @@ import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.LeaderRpc;
 import org.pdtoolkit.ctl.render.TableView;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.text.TimeParser;
 
 /**
- * {@code tso TS}: decodes a timestamp locally. Also the parent of {@code tso now} and {@code tso
- * allocators}.
+ * {@code tso TS}: decodes a timestamp locally. Also the parent of {@code tso now}, {@code tso at}
+ * and {@code tso allocators}.
  */
 public final class TsoCommand {
     private static final String ZONE = "--zone";
@@ -62,6 +64,23 @@ public final class TsoCommand {
                                         "In a pipe, prints only the number. With"
                                                 + " --dry-run, allocates nothing.")
                                 .example("pdctl tso now", "pdctl tso now -o json"))
+                .with(
+                        CommandNode.command("at", "Converts a time to a TSO.", TsoCommand::at)
+                                .readsBundle()
+                                .schema("tso now")
+                                .argument(
+                                        "TIME",
+                                        "a time, or an age such as 10m",
+                                        TimeOptions.EXAMPLES)
+                                .option(ZONE, "ZONE", "the zone of a TIME that has none", ZONES)
+                                .about(
+                                        TimeParser.HELP,
+                                        "The result is the first TSO of that millisecond, as tidb_snapshot and BR's"
+                                                + " --backupts take it. In a pipe, prints only the number. An age"
+                                                + " counts from this host's clock.")
+                                .example(
+                                        "pdctl tso at 10m",
+                                        "pdctl tso at '2026-03-01 03:15' --zone UTC"))
                 .with(AllocatorCommand.node());
     }
 
@@ -84,9 +103,20 @@ public final class TsoCommand {
                             + text
                             + "' is not a valid timestamp; expected a decimal number from 0 to"
                             + " 18446744073709551615",
-                    "for example: " + EXAMPLE);
+                    "for example: " + EXAMPLE + "; 'pdctl tso at TIME' converts a time");
         }
         call.show(new TsoView(ts, zone(call.option(ZONE))));
+    }
+
+    private static void at(Invocation call) {
+        TimeParser parser = new TimeParser(call.client().now(), zone(call.option(ZONE)));
+        long millis = parser.parse("the time", call.argument(0)).toEpochMilli();
+        if (millis >>> (Long.SIZE - LOGICAL_BITS) != 0) {
+            throw CtlException.usage(
+                    "'" + call.argument(0) + "' has no TSO; expected a year from 1970 to 4198",
+                    "for example: pdctl tso at 10m");
+        }
+        call.show(new NumberView(new TsoView(millis << LOGICAL_BITS, ZoneOffset.UTC)));
     }
 
     private static void now(Invocation call) {
@@ -102,14 +132,14 @@ public final class TsoCommand {
                     "check the leader with 'pdctl doctor'");
         }
         call.show(
-                new NowView(
+                new NumberView(
                         new TsoView(
                                 timestamp.number(1) << LOGICAL_BITS | timestamp.number(2),
                                 ZoneOffset.UTC)));
     }
 
-    /** A newly allocated timestamp, which scripts get as a plain number. */
-    private record NowView(TsoView decoded) implements TableView {
+    /** A timestamp that scripts get as a plain number. */
+    private record NumberView(TsoView decoded) implements TableView {
         @Override
         public String raw() {
             return Long.toUnsignedString(decoded.ts()) + "\n";

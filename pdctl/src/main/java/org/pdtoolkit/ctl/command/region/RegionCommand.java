@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.region;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -371,7 +372,7 @@ public final class RegionCommand {
     }
 
     private static void checked(Invocation call) {
-        String problem = call.argument(0);
+        String problem = call.argument(0).toLowerCase(Locale.ROOT);
         if (!CHECKS.contains(problem)) {
             throw CtlException.usage(
                     "'" + problem + "' is not a valid check; expected " + String.join(", ", CHECKS),
@@ -433,7 +434,10 @@ public final class RegionCommand {
     }
 
     private static void onStore(Invocation call) {
-        String type = call.option("--type") == null ? "all" : call.option("--type");
+        String type =
+                call.option("--type") == null
+                        ? "all"
+                        : call.option("--type").toLowerCase(Locale.ROOT);
         if (!PARTS.contains(type)) {
             throw CtlException.usage(
                     "'" + type + "' is not a valid type; expected all, leader, learner or pending",

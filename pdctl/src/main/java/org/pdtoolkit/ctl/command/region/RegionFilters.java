@@ -1,7 +1,9 @@
 package org.pdtoolkit.ctl.command.region;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -54,7 +56,8 @@ final class RegionFilters {
 
     /** Parses the flags. Sends no request. */
     static RegionFilter of(Invocation call) {
-        Set<String> checks = ListOptions.values(call, CHECK);
+        Set<String> checks = new TreeSet<>();
+        ListOptions.values(call, CHECK).forEach(one -> checks.add(one.toLowerCase(Locale.ROOT)));
         for (String check : checks) {
             if (!RegionFilter.CHECKS.contains(check)) {
                 throw CtlException.usage(

@@ -23,6 +23,7 @@ import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Response;
 import org.pdtoolkit.ctl.model.ClusterNames;
 import org.pdtoolkit.ctl.render.View;
+import org.pdtoolkit.ctl.text.Durations;
 
 /** {@code scheduler}: lists, adds, removes, pauses and configures schedulers. */
 public final class SchedulerCommand {
@@ -34,6 +35,8 @@ public final class SchedulerCommand {
     private static final String SHUFFLE_REGION = "shuffle-region-scheduler";
 
     private static final String HOT_REGION = "balance-hot-region-scheduler";
+    private static final String NAME_OR_ALL = "the scheduler name, or all";
+    private static final String POSITIVE = "[1-9]\\d{0,17}";
 
     /** Internal settings of balance-hot-region-scheduler, which are hidden as in pd-ctl. */
     private static final Set<String> HOT_REGION_INTERNALS =
@@ -96,16 +99,23 @@ public final class SchedulerCommand {
                                 .example("pdctl scheduler remove " + EVICT))
                 .with(
                         CommandNode.command("pause", "Pauses a scheduler.", SchedulerCommand::pause)
-                                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
-                                .argument("SECONDS", "the length of the pause")
-                                .example("pdctl scheduler pause balance-leader-scheduler 600"))
+                                .argument("NAME", NAME_OR_ALL, CompletionSource.SCHEDULERS)
+                                .argument(
+                                        "DURATION",
+                                        "seconds, or a duration such as 10m",
+                                        List.of("10m", "1h"))
+                                .example(
+                                        "pdctl scheduler pause balance-leader-scheduler 10m",
+                                        "pdctl scheduler pause all 600"))
                 .with(
                         CommandNode.command(
                                         "resume",
                                         "Resumes a paused scheduler.",
                                         call -> delay(call, "0"))
-                                .argument("NAME", "the scheduler name", CompletionSource.SCHEDULERS)
-                                .example("pdctl scheduler resume balance-leader-scheduler"))
+                                .argument("NAME", NAME_OR_ALL, CompletionSource.SCHEDULERS)
+                                .example(
+                                        "pdctl scheduler resume balance-leader-scheduler",
+                                        "pdctl scheduler resume all"))
                 .with(config())
                 .with(
                         CommandNode.command(
@@ -123,6 +133,7 @@ public final class SchedulerCommand {
             call.show(SchedulerList.read(call.client()));
             return;
         }
+        status = status.toLowerCase(Locale.ROOT);
         if (!status.equals("paused") && !status.equals("disabled")) {
             // PD would list every scheduler, as if all of them had this status.
             throw CtlException.usage(
@@ -211,7 +222,7 @@ public final class SchedulerCommand {
         List<String> words = call.arguments();
         Map<String, Object> body = new TreeMap<>();
         body.put("name", "shuffle-hot-region-scheduler");
-        body.put("limit", seconds(words.isEmpty() ? "1" : words.get(0), "limit"));
+        body.put("limit", limit(words.isEmpty() ? "1" : words.get(0)));
         create(call, body);
     }
 
@@ -253,15 +264,23 @@ public final class SchedulerCommand {
     }
 
     private static void pause(Invocation call) {
-        String seconds = call.argument(1);
-        delay(call, seconds(seconds, "number of seconds").text());
+        String seconds = Durations.inSeconds(call.argument(1));
+        if (!seconds.matches(POSITIVE)) {
+            throw CtlException.usage(
+                    "'"
+                            + call.argument(1)
+                            + "' is not a valid number of seconds; expected a positive integer,"
+                            + " or whole seconds with a unit",
+                    "for example: pdctl scheduler pause balance-leader-scheduler 10m");
+        }
+        delay(call, seconds);
     }
 
-    private static Json.Num seconds(String text, String what) {
-        if (!text.matches("[1-9]\\d{0,17}")) {
+    private static Json.Num limit(String text) {
+        if (!text.matches(POSITIVE)) {
             throw CtlException.usage(
-                    "'" + text + "' is not a valid " + what + "; expected a positive integer",
-                    "for example: pdctl scheduler pause balance-leader-scheduler 600");
+                    "'" + text + "' is not a valid limit; expected a positive integer",
+                    "for example: pdctl scheduler add shuffle-hot-region-scheduler 2");
         }
         return new Json.Num(text);
     }
@@ -407,6 +426,9 @@ public final class SchedulerCommand {
     private static Object value(String key, String text) {
         if (key.endsWith("-priorities")) {
             return new ArrayList<>(List.of(text.split(",", -1)));
+        }
+        if (key.equals("recovery-duration")) {
+            return Values.numberOrText(Durations.inSeconds(text));
         }
         boolean numeric =
                 (text.equals("0") || text.equals("1"))

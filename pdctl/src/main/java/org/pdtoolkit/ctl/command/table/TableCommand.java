@@ -41,6 +41,9 @@ public final class TableCommand {
         return CommandNode.command("table", "Lists TiDB's tables, or shows one.", TableCommand::run)
                 .readsBundle()
                 .schema("table")
+                .about(
+                        "To keep a table's leaders in a zone, use a placement policy in TiDB;"
+                                + " 'pdctl help placement' has the SQL.")
                 .optional(
                         "NAME", "DB to list its tables; DB.TABLE, or an id such as t45", List.of())
                 .option(
