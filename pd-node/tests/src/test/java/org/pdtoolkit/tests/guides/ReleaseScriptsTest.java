@@ -1,6 +1,7 @@
 package org.pdtoolkit.tests.guides;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -20,6 +21,12 @@ import org.pdtoolkit.tests.support.Elections;
 class ReleaseScriptsTest {
     private static final Path SCRIPTS =
             Path.of("src/test/resources/release-scripts").toAbsolutePath();
+
+    private static final String LISTS =
+            "member, member list, member status, member history, health, store, store 1,"
+                    + " store check up, region, region scan, region topsize, region store 1,"
+                    + " config placement-rules show, config placement-rules rule-group show,"
+                    + " events, audit, kv get /pd/ --prefix --keys-only --limit 1";
 
     /** Kills a restart while its command runs, after checking that it holds the store. */
     private static final String KILLED_RESTART =
@@ -74,7 +81,38 @@ class ReleaseScriptsTest {
                 host.await("pdctl store ok-to-stop 3");
                 host.run("bash '" + SCRIPTS.resolve(release + ".bash") + "'");
             }
+            theManualsExamplesWork(host);
+            everyDefaultColumnCanBeSelected(host);
             aKilledRestartLetsGoOfItsStore(host);
+        }
+    }
+
+    private static void theManualsExamplesWork(GuideHost host) {
+        Guide manual = new Guide(host, Guide.FOLDER.resolveSibling("PDCTL.md"));
+        host.await("pdctl store ok-to-stop 3");
+        String first = manual.run("First steps");
+        assertTrue(first.contains("schedule.leader-schedule-limit"), first);
+        assertFalse(host.run("pdctl config show changed").contains("leader-schedule-limit"));
+        String scripts = manual.run("Scripts");
+        assertTrue(scripts.contains("store 3 is Up\n"), scripts);
+        assertTrue(scripts.matches("(?s).*\n1\t\\S+\n.*"), scripts);
+        assertTrue(host.run("pdctl member list -o table").contains(" runs on pd1, pd2, pd3"));
+    }
+
+    /** Compares the columns that pdctl declares with the fields that a cluster returns. */
+    private static void everyDefaultColumnCanBeSelected(GuideHost host) {
+        for (String list : LISTS.split(", ", -1)) {
+            String header =
+                    host.awaitPdctl(list + " -o csv", output -> true)
+                            .lines()
+                            .filter(line -> !line.startsWith("note:"))
+                            .findFirst()
+                            .orElseThrow();
+            String selected = host.awaitPdctl(list + " -o csv --columns " + header, output -> true);
+            List<String> lines =
+                    selected.lines().filter(line -> !line.startsWith("note:")).toList();
+            assertEquals(header, lines.get(0), list);
+            assertTrue(lines.size() > 1, list + " has no rows");
         }
     }
 

@@ -36,6 +36,7 @@ class UpgradeTest {
 
             String output = guide.run("Restart the members");
             assertTrue(output.contains("pd1: back and caught up (3 of 3)"), output);
+            assertTrue(output.contains(" runs on pd1, pd2, pd3"), output);
             assertTrue(host.run(PIDS).lines().noneMatch(before::contains));
             guide.assertAllRan();
 
