@@ -38,7 +38,9 @@ class CompletionSlotsTest {
         CommandSpec root = CommandTree.all();
         visit(root);
         for (OptionSpec option : HelpPage.globalFlags(root)) {
-            visit(root, option);
+            // The columns are those of a command.
+            boolean ofList = option.longestName().equals("--columns");
+            visit(ofList ? root.subcommands().get("store").getCommandSpec() : root, option);
         }
 
         assertEquals(

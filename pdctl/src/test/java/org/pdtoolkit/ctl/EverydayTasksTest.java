@@ -25,10 +25,6 @@ class EverydayTasksTest {
         return Cli.run(ShellWords.split("-u " + pd.url() + " " + line));
     }
 
-    private List<String> writes() {
-        return pd.requests().stream().filter(request -> !request.startsWith("GET")).toList();
-    }
-
     @ParameterizedTest
     @CsvSource({"2026-03-01T03:15:00Z", "1772334900", "\"2026-03-01 12:15\" --zone Asia/Tokyo"})
     void aTimeBecomesATso(String time) {
@@ -46,7 +42,7 @@ class EverydayTasksTest {
                 seconds == null
                         ? List.of()
                         : List.of("POST /pd/api/v1/schedulers/all {\"delay\":" + seconds + "}"),
-                writes());
+                pd.writes());
     }
 
     @ParameterizedTest
@@ -101,10 +97,10 @@ class EverydayTasksTest {
         SchemaTest.assertFitsSchemaOf("config show changed", run("config show changed -o json"));
         assertTrue(run("config reset leader-schedule-limt").err().contains("did you mean"));
         assertEquals(0, run("config reset leader-schedule-limit --dry-run").exit());
-        assertEquals(List.of(), writes());
+        assertEquals(List.of(), pd.writes());
         assertEquals(0, run("config reset leader-schedule-limit").exit());
         assertEquals(
-                List.of("POST " + CONFIG + " {\"schedule.leader-schedule-limit\":4}"), writes());
+                List.of("POST " + CONFIG + " {\"schedule.leader-schedule-limit\":4}"), pd.writes());
     }
 
     @ParameterizedTest

@@ -164,6 +164,11 @@ public final class PdServer implements AutoCloseable {
         }
     }
 
+    /** Returns the {@link #requests} other than reads. */
+    List<String> writes() {
+        return requests().stream().filter(request -> !request.startsWith("GET ")).toList();
+    }
+
     /** Returns the Authorization header of the latest request, or null if it had none. */
     String lastAuthorization() {
         return lastAuthorization;

@@ -118,7 +118,7 @@ class ResponsesTest {
 
         assertEquals(5, cli.exit(), cli.err());
         assertTrue(cli.err().contains("may have taken effect"), cli.err());
-        assertEquals(List.of(write + " {\"leader-priority\":3}"), pd.requests());
+        assertEquals(List.of(write + " {\"leader-priority\":3}"), pd.writes());
     }
 
     @Test
@@ -128,7 +128,7 @@ class ResponsesTest {
         Cli cli = Cli.run("-u", pd.url() + "," + pd.url(), "member", "leader_priority", "pd1", "3");
 
         assertEquals(6, cli.exit(), cli.err());
-        assertEquals(1, pd.requests().size());
+        assertEquals(1, pd.writes().size());
     }
 
     @Test

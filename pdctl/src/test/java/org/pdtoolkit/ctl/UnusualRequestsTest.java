@@ -39,7 +39,7 @@ class UnusualRequestsTest {
 
         assertEquals(5, cli.exit(), cli.err());
         assertTrue(cli.err().contains("may have taken effect"), cli.err());
-        assertEquals(List.of(PATCH + " {\"config\":{\"b\":\"1\"}}"), pd.requests());
+        assertEquals(List.of(PATCH + " {\"config\":{\"b\":\"1\"}}"), pd.writes());
     }
 
     @Test

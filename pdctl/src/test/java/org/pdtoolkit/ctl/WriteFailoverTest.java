@@ -30,10 +30,6 @@ class WriteFailoverTest {
                 .exit();
     }
 
-    private static long writes(PdServer member) {
-        return member.requests().stream().filter(request -> !request.startsWith("GET ")).count();
-    }
-
     @ParameterizedTest
     @CsvSource({
         "503, [PD:apiutil:ErrRedirectNoLeader]redirect finds no leader, 1",
@@ -51,8 +47,8 @@ class WriteFailoverTest {
         try (PdServer first = PdServer.start().on(WRITE, status, message);
                 PdServer second = PdServer.start().on(WRITE, 200, "")) {
             assertEquals(repeats == 1, write(first, second) == 0);
-            assertEquals(1, writes(first));
-            assertEquals(repeats, writes(second));
+            assertEquals(1, first.writes().size());
+            assertEquals(repeats, second.writes().size());
         }
     }
 

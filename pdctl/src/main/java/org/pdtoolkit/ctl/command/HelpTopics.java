@@ -139,7 +139,8 @@ final class HelpTopics {
                         .collect(Collectors.joining(", ")));
         return text.append("Example: pdctl -u http://127.0.0.1:2379 top\n")
                 .append(
-                        "More help: pdctl help COMMAND|all|flags|shell|placement; exit codes: man pdctl\n")
+                        "More help: pdctl help COMMAND|all|flags|shell|placement; "
+                                + "exit codes: man pdctl\n")
                 .toString();
     }
 

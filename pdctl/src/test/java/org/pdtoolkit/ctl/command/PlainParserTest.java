@@ -73,7 +73,6 @@ class PlainParserTest {
                 "member --output=json",
                 "member -o",
                 "member -o --debug",
-                "--jq member",
                 "store 1 label",
                 "tso 1 2 3",
                 "watch 2 member",

@@ -57,14 +57,20 @@ class TerminalTest {
 
     private void run(String term, List<String> tmux, String... command) throws Exception {
         List<String> words = new ArrayList<>(tmux);
-        words.addAll(List.of("sh", "-c", AROUND, "sh", "env", "HOME=" + home));
+        words.addAll(List.of("sh", "-c", AROUND, "sh"));
+        words.addAll(pdctl(term, command));
+        tmux(words.toArray(new String[0]));
+    }
+
+    private List<String> pdctl(String term, String... command) {
+        List<String> words = new ArrayList<>(List.of("env", "HOME=" + home));
         words.addAll(List.of("TERM=" + term, "PAGER=cat"));
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.addAll(List.of("-XX:TieredStopAtLevel=1", "-cp"));
         words.add(System.getProperty("java.class.path"));
         words.addAll(List.of("org.pdtoolkit.ctl.Main", "-u", pd.url()));
         words.addAll(List.of(command));
-        tmux(words.toArray(new String[0]));
+        return words;
     }
 
     @AfterEach
@@ -287,7 +293,13 @@ class TerminalTest {
 
     @Test
     void ctrlCLeavesTheNextPromptALineOfItsOwn() throws Exception {
-        run(List.of("respawn-pane", "-k"), "scheduler", "show");
+        // An interactive shell ends the line itself after a command that has died of SIGINT.
+        List<String> words = new ArrayList<>(List.of("respawn-pane", "-k", "env", "HOME=" + home));
+        words.addAll(List.of("HISTFILE=", "PS1=exit $?>", "bash", "--norc", "-s"));
+        words.addAll(pdctl("xterm-256color", "scheduler", "show"));
+        tmux(words.toArray(new String[0]));
+        await("exit 0>");
+        type("\"$@\"", "Enter");
         pd.awaitRequest("GET /pd/api/v1/schedulers");
         type("C-c");
 

@@ -26,7 +26,7 @@ class ReleaseScriptsTest {
             "member, member list, member status, member history, health, store, store 1,"
                     + " store check up, region, region scan, region topsize, region store 1,"
                     + " config placement-rules show, config placement-rules rule-group show,"
-                    + " events, audit, kv get /pd/ --prefix --keys-only --limit 1";
+                    + " events --since 1h, audit, kv get /pd/ --prefix --keys-only --limit 1";
 
     /** Kills a restart while its command runs, after checking that it holds the store. */
     private static final String KILLED_RESTART =

@@ -75,9 +75,10 @@ public final class TsoCommand {
                                 .option(ZONE, "ZONE", "the zone of a TIME that has none", ZONES)
                                 .about(
                                         TimeParser.HELP,
-                                        "The result is the first TSO of that millisecond, as tidb_snapshot and BR's"
-                                                + " --backupts take it. In a pipe, prints only the number. An age"
-                                                + " counts from this host's clock.")
+                                        "The result is the first TSO of that millisecond, for"
+                                                + " tidb_snapshot or BR's --backupts. In a pipe,"
+                                                + " prints only the number. An age counts from"
+                                                + " this host's clock.")
                                 .example(
                                         "pdctl tso at 10m",
                                         "pdctl tso at '2026-03-01 03:15' --zone UTC"))
