@@ -1,17 +1,11 @@
 package org.pdtoolkit.server;
 
-import java.io.IOException;
-import java.net.Proxy;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import javax.net.ssl.HttpsURLConnection;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.cluster.access.RolePolicy;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.RoleKeys;
@@ -26,10 +20,9 @@ import org.pdtoolkit.server.observe.CertificateMetrics;
 
 /** Watches the member's TLS files, and wires up the view of all certificates (ADR 0036). */
 final class CertificateWiring implements Wiring {
-    private static final Logger LOG = LogManager.getLogger(CertificateWiring.class);
+
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final int WAITING_MAX = 64;
-    private static final int ANNOUNCE_MILLIS = 5_000;
 
     private final NodeContext node;
     private final Map<String, CertificateInUse> ports = new TreeMap<>();
@@ -40,7 +33,8 @@ final class CertificateWiring implements Wiring {
     /** The certificate with which this member calls the client ports of the others. */
     private final Optional<CertificateInUse> outgoing;
 
-    private Optional<String> announced;
+    private final Optional<CertificateAnnouncer> announcer;
+    private Optional<Object> announced;
 
     CertificateWiring(NodeContext node) {
         this.node = node;
@@ -57,7 +51,11 @@ final class CertificateWiring implements Wiring {
                 .filter(own -> NodeAddresses.secure(config.peerUrls()))
                 .ifPresent(own -> watch("peer", own));
         outgoing = client.flatMap(own -> node.tls().map(files -> TlsContexts.guard(files, own)));
-        announced = outgoingFingerprint();
+        announcer =
+                client.flatMap(own -> node.tls())
+                        .filter(files -> !config.etcdOnly())
+                        .map(CertificateAnnouncer::new);
+        announced = outgoing.map(CertificateInUse::version);
         CertificateMetrics.registerClients(
                 node.metrics(), Optional.ofNullable(ports.get("client")));
     }
@@ -72,7 +70,16 @@ final class CertificateWiring implements Wiring {
     public List<HttpEndpoints> endpoints() {
         return node.config().etcdOnly()
                 ? List.of()
-                : List.of(new CertificateEndpoints(ports, () -> roles, requests));
+                : List.of(
+                        new CertificateEndpoints(
+                                ports,
+                                outgoing,
+                                () ->
+                                        announcer
+                                                .map(CertificateAnnouncer::failures)
+                                                .orElse(List.of()),
+                                () -> roles,
+                                requests));
     }
 
     @Override
@@ -89,38 +96,15 @@ final class CertificateWiring implements Wiring {
     private void poll() {
         ports.values().forEach(CertificateInUse::poll);
         outgoing.ifPresent(CertificateInUse::poll);
-        Optional<String> now = outgoingFingerprint();
-        if (!now.equals(announced) && !node.config().etcdOnly()) {
-            announced = now;
-            node.runtime().consensus().members().stream()
-                    .flatMap(member -> member.clientUrls().stream())
-                    .filter(url -> url.startsWith("https:"))
-                    .forEach(this::announce);
-        }
-    }
-
-    private Optional<String> outgoingFingerprint() {
-        return outgoing.map(certificate -> certificate.summary().fingerprint());
-    }
-
-    /** A member would warn of the old certificate until this one opens a new connection. */
-    private void announce(String url) {
-        try {
-            HttpsURLConnection connection =
-                    (HttpsURLConnection)
-                            URI.create(url + "/livez").toURL().openConnection(Proxy.NO_PROXY);
-            connection.setSSLSocketFactory(
-                    TlsContexts.jdkClient(node.tls().orElseThrow()).getSocketFactory());
-            connection.setConnectTimeout(ANNOUNCE_MILLIS);
-            connection.setReadTimeout(ANNOUNCE_MILLIS);
-            try {
-                connection.getResponseCode();
-            } finally {
-                connection.disconnect();
-            }
-        } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("cannot connect to {} with the new certificate: {}", url, e.toString());
-        }
+        Optional<Object> now = outgoing.map(CertificateInUse::version);
+        boolean changed = !now.equals(announced);
+        announced = now;
+        List<String> urls =
+                node.runtime().consensus().members().stream()
+                        .flatMap(member -> member.clientUrls().stream())
+                        .filter(url -> url.startsWith("https:"))
+                        .toList();
+        announcer.ifPresent(one -> one.poll(urls, changed));
     }
 
     @Override

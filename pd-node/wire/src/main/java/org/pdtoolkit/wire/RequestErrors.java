@@ -230,7 +230,7 @@ public enum RequestErrors implements ErrorRow {
             refused(400),
             "invalid key \"%s\": expected an even number of hex digits",
             Hints.HEX),
-    REGION_QUERY(
+    INVALID_PARAMETER(
             "PD-1981",
             refused(400),
             "invalid %s \"%s\": expected %s",

@@ -1,7 +1,11 @@
 package org.pdtoolkit.net.tls;
 
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.pdtoolkit.net.tls.CertificateChecks.Usage;
 import org.pdtoolkit.units.CertificateSummary;
 
 /**
@@ -50,6 +54,35 @@ public final class CertificateInUse {
 
     /** Returns the clients of the client ports with these files, the earliest expiry first. */
     public List<PresentedCertificates.Client> clients() {
-        return context.clients().list(context.material().authorities());
+        TlsMaterial material = context.material();
+        return context.clients()
+                .list(
+                        material.authorities(),
+                        chain -> material.trustManager().refusal(chain, Usage.CLIENT).isPresent());
+    }
+
+    /** Returns the chain that the next handshake presents. Blocks on the files. */
+    public List<X509Certificate> chain() {
+        return context.present().chain();
+    }
+
+    /**
+     * Returns a function that says why a new connection with the present files would refuse the
+     * other side's chain. Blocks on the files.
+     *
+     * @param ofClient whether the other side opens the connection
+     */
+    public Function<List<X509Certificate>, Optional<String>> judge(boolean ofClient) {
+        TlsMaterial present = context.present();
+        if (ofClient && present.authorities().isEmpty()) {
+            return chain -> Optional.empty();
+        }
+        RuleCheckingTrustManager trust = present.trustManager();
+        return chain -> trust.refusal(chain, ofClient ? Usage.CLIENT : Usage.SERVER);
+    }
+
+    /** Returns an object that is replaced whenever other files are loaded. */
+    public Object version() {
+        return context.material();
     }
 }

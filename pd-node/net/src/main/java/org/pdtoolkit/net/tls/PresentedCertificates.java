@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -34,15 +35,18 @@ public final class PresentedCertificates {
      * One client.
      *
      * @param name the common name of its certificate
-     * @param refused whether it was refused because its certificate or an issuer has expired
+     * @param refused whether its latest handshake was refused
+     * @param presented the time of its latest handshake
      * @param lastSeen the time of its last handshake or disconnection
      */
     public record Client(
             CertificateSummary certificate,
+            List<X509Certificate> chain,
             String name,
             String address,
             boolean refused,
             int connections,
+            Instant presented,
             Instant lastSeen) {}
 
     private record Key(X500Principal subject, List<String> hosts, String address) {
@@ -53,7 +57,11 @@ public final class PresentedCertificates {
     }
 
     private record Use(
-            List<X509Certificate> chain, String address, int connections, Instant lastSeen) {}
+            List<X509Certificate> chain,
+            String address,
+            int connections,
+            Instant presented,
+            Instant lastSeen) {}
 
     private final InstantSource clock;
 
@@ -91,7 +99,7 @@ public final class PresentedCertificates {
             return () -> {};
         }
         int connections = before == null ? 1 : before.connections() + 1;
-        accepted.put(key, new Use(chain, address, connections, clock.instant()));
+        accepted.put(key, new Use(chain, address, connections, clock.instant(), clock.instant()));
         return () -> onClosed(key);
     }
 
@@ -108,15 +116,23 @@ public final class PresentedCertificates {
     private synchronized void onClosed(Key key) {
         Use use = accepted.remove(key);
         accepted.put(
-                key, new Use(use.chain(), use.address(), use.connections() - 1, clock.instant()));
+                key,
+                new Use(
+                        use.chain(),
+                        use.address(),
+                        use.connections() - 1,
+                        use.presented(),
+                        clock.instant()));
     }
 
     /**
-     * Records a failed handshake, if the client's certificate is a trusted CA's and has expired.
+     * Records a failed handshake of a known client, or of one whose certificate has only expired. A
+     * stranger can cause neither.
      */
-    public void onRefused(Throwable failure, String address) {
-        if (failure.getCause() instanceof RuleCheckingTrustManager.ExpiredClientException expired) {
-            onRefused(expired.chain(), address);
+    public synchronized void onRefused(Throwable failure, String address) {
+        if (failure.getCause() instanceof RuleCheckingTrustManager.RefusedClientException refusal
+                && (refusal.onlyExpired || accepted.containsKey(Key.of(refusal.chain, address)))) {
+            onRefused(refusal.chain, address);
         }
     }
 
@@ -127,20 +143,20 @@ public final class PresentedCertificates {
         if (refused.size() >= REFUSED_MAX) {
             refused.remove(refused.keySet().iterator().next());
         }
-        refused.put(key, new Use(chain, address, 0, clock.instant()));
+        refused.put(key, new Use(chain, address, 0, clock.instant(), clock.instant()));
     }
 
     /**
-     * Returns the clients, the earliest expiry first. A refusal no longer counts once a renewed CA
-     * has made the certificate valid again.
+     * Returns the clients, the earliest expiry first. A refusal counts only while its cause lasts.
      */
-    List<Client> list(List<X509Certificate> authorities) {
+    List<Client> list(
+            List<X509Certificate> authorities, Predicate<List<X509Certificate>> stillRefused) {
         Instant now = clock.instant();
         return Stream.concat(
                         current(accepted, now).stream().map(use -> client(use, false, authorities)),
                         current(refused, now).stream()
-                                .map(use -> client(use, true, authorities))
-                                .filter(client -> client.certificate().expires().isBefore(now)))
+                                .filter(use -> stillRefused.test(use.chain()))
+                                .map(use -> client(use, true, authorities)))
                 .sorted(Comparator.comparing(client -> client.certificate().expires()))
                 .toList();
     }
@@ -157,10 +173,12 @@ public final class PresentedCertificates {
     private static Client client(Use use, boolean isRefused, List<X509Certificate> authorities) {
         return new Client(
                 CertificateSummary.of(use.chain(), authorities),
+                use.chain(),
                 CommonName.of(use.chain().get(0)),
                 use.address(),
                 isRefused,
                 use.connections(),
+                use.presented(),
                 use.lastSeen());
     }
 }

@@ -25,9 +25,9 @@ import org.pdtoolkit.units.CertificateChains;
  * restart. The files are checked before a handshake, at most once a second.
  *
  * <p>A reload creates a new context, because the old one would resume cached sessions without
- * checking certificates. So does the expiry of a CA. The old context stays in use while the files
- * are being written or do not match, and if others would reject the new certificate. Open
- * connections are not affected.
+ * checking certificates. So does the expiry of a CA or of an accepted certificate. The old context
+ * stays in use while the files are being written or do not match, and if others would reject the
+ * new certificate. Open connections are not affected.
  *
  * <p>Thread-safe. One thread reloads the files while the others continue with the old context.
  */
@@ -77,7 +77,8 @@ final class ReloadingSslContext {
     /** The files at the start, or at the last {@link #reload}. */
     private TlsMaterial lastReloaded;
 
-    private List<X509Certificate> anchors;
+    private List<X509Certificate> anchors = List.of();
+    private volatile RuleCheckingTrustManager trust;
     private volatile String lastError = "";
     private volatile long lastCheckNanos;
     private volatile TlsMaterial material;
@@ -166,7 +167,26 @@ final class ReloadingSslContext {
                 reloadLock.unlock();
             }
         }
+        if (trust.isOutdated()) {
+            endSessions();
+        }
         return context;
+    }
+
+    /** Does not wait for the files, which a hung disk could delay. */
+    private synchronized void endSessions() {
+        if (trust.isOutdated()) {
+            use(material);
+        }
+    }
+
+    /** Returns the files on the disk, or those in use if the former are refused. */
+    TlsMaterial present() {
+        try {
+            return accept(read());
+        } catch (TlsFileException e) {
+            return material;
+        }
     }
 
     /** Returns the files in use. */
@@ -205,9 +225,6 @@ final class ReloadingSslContext {
                         lastError);
             }
         }
-        if (!material.anchors(Instant.now()).equals(anchors)) {
-            use(material);
-        }
     }
 
     private TlsMaterial parse(List<byte[]> contents) {
@@ -243,13 +260,16 @@ final class ReloadingSslContext {
         lastError = "";
     }
 
-    private void use(TlsMaterial next) {
+    private synchronized void use(TlsMaterial next) {
+        RuleCheckingTrustManager fresh = next.trustManager();
         List<X509Certificate> valid = next.anchors(Instant.now());
-        context = next.context(valid);
+        boolean known = next.equals(material) && valid.equals(anchors);
+        context = next.context(fresh);
+        trust = fresh;
         anchors = valid;
         material = next;
         for (X509Certificate authority : next.authorities()) {
-            if (!valid.contains(authority)) {
+            if (!known && !valid.contains(authority)) {
                 LOG.warn(
                         "a CA has expired and is not trusted: subject=\"{}\" expired={} file={}",
                         CertificateChains.subject(authority),

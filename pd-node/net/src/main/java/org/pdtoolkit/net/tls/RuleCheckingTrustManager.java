@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -23,23 +24,31 @@ import org.pdtoolkit.units.DnsNames;
  * The JDK rejects every certificate for such a name.
  */
 final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
+    /** The authentication type of TLS 1.3. */
+    private static final String ANY_KEY_EXCHANGE = "UNKNOWN";
+
     private final X509ExtendedTrustManager java;
     private final TlsRules rules;
     private final Set<BigInteger> revoked;
     private final List<X509Certificate> authorities;
 
-    /** The refusal of a client that has a certificate of a trusted CA, but one that has expired. */
-    static final class ExpiredClientException extends CertificateException {
+    /** When the first of the CAs, or of the certificates that were accepted, expires. */
+    private final AtomicLong validUntilMillis = new AtomicLong(Long.MAX_VALUE);
+
+    /** The refusal of a client's certificate. */
+    static final class RefusedClientException extends CertificateException {
         private static final long serialVersionUID = 1L;
-        private final transient List<X509Certificate> chain;
 
-        ExpiredClientException(String message, Throwable cause, List<X509Certificate> chain) {
-            super(message, cause);
+        final transient List<X509Certificate> chain;
+
+        /** Whether the certificate would be accepted if it had not expired. */
+        final boolean onlyExpired;
+
+        RefusedClientException(
+                CertificateException refusal, List<X509Certificate> chain, boolean onlyExpired) {
+            super(refusal.getMessage(), refusal);
             this.chain = chain;
-        }
-
-        List<X509Certificate> chain() {
-            return chain;
+            this.onlyExpired = onlyExpired;
         }
     }
 
@@ -59,6 +68,58 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
         this.rules = rules;
         this.revoked = revoked;
         this.authorities = authorities;
+        watchExpiry(authorities);
+    }
+
+    private void watchExpiry(List<X509Certificate> certificates) {
+        long now = System.currentTimeMillis();
+        for (X509Certificate one : certificates) {
+            long end = one.getNotAfter().getTime();
+            if (end >= now) {
+                validUntilMillis.accumulateAndGet(end, Math::min);
+            }
+        }
+    }
+
+    /**
+     * Returns whether a CA, or a certificate that this instance has accepted, has expired since.
+     * The JDK resumes a session without asking a trust manager.
+     */
+    boolean isOutdated() {
+        return System.currentTimeMillis() > validUntilMillis.get();
+    }
+
+    /** Returns why a handshake would refuse the chain, apart from its host names. */
+    Optional<String> refusal(List<X509Certificate> chain, Usage usage) {
+        X509Certificate[] all = chain.toArray(X509Certificate[]::new);
+        try {
+            try {
+                if (usage == Usage.CLIENT) {
+                    jdk().checkClientTrusted(all, ANY_KEY_EXCHANGE);
+                } else {
+                    jdk().checkServerTrusted(all, ANY_KEY_EXCHANGE);
+                }
+            } catch (CertificateException e) {
+                throw explained(e, all, usage, null);
+            }
+            requireRules(all, usage);
+            return Optional.empty();
+        } catch (CertificateException e) {
+            return Optional.of(CertificateChains.printable(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private void requireRules(X509Certificate[] chain, Usage usage) throws CertificateException {
+        if (usage == Usage.CLIENT) {
+            requireNotRevoked(chain);
+        }
+        requireAllowed(chain[0]);
+    }
+
+    /** Applies the rules to a chain that the JDK has accepted in a handshake. */
+    private void admit(X509Certificate[] chain, Usage usage) throws CertificateException {
+        requireRules(chain, usage);
+        watchExpiry(List.of(chain));
     }
 
     /** Without a trust anchor, the JDK would throw an unchecked exception. */
@@ -97,18 +158,14 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    /**
-     * Validates a client's chain. As in etcd, revocation applies only to clients and compares only
-     * serial numbers, for the whole chain.
-     */
-    private void requireClient(X509Certificate[] chain) throws CertificateException {
+    /** As in etcd, revocation compares only serial numbers, for the whole chain. */
+    private void requireNotRevoked(X509Certificate[] chain) throws CertificateException {
         for (X509Certificate one : chain) {
             if (revoked.contains(one.getSerialNumber())) {
                 throw new CertificateException(
                         "certificate serial " + one.getSerialNumber().toString(16) + " revoked");
             }
         }
-        requireAllowed(chain[0]);
     }
 
     @Override
@@ -125,7 +182,7 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
         } catch (CertificateException e) {
             throw explained(e, chain, Usage.SERVER, host);
         }
-        requireAllowed(chain[0]);
+        admit(chain, Usage.SERVER);
     }
 
     @Override
@@ -145,7 +202,7 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
         } catch (CertificateException e) {
             throw explained(e, chain, Usage.SERVER, host);
         }
-        requireAllowed(chain[0]);
+        admit(chain, Usage.SERVER);
     }
 
     /**
@@ -186,40 +243,46 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
+        List<X509Certificate> all = List.of(chain);
+        boolean onlyExpired = false;
         try {
-            jdk().checkClientTrusted(chain, authType, engine);
-        } catch (CertificateException e) {
-            CertificateException refusal = explained(e, chain, Usage.CLIENT, null);
-            List<X509Certificate> all = List.of(chain);
-            if (CertificateChains.isSigned(all, authorities)
-                    && CertificateSummary.of(all, authorities).expires().isBefore(Instant.now())) {
-                requireClient(chain);
-                throw new ExpiredClientException(refusal.getMessage(), e, all);
+            try {
+                jdk().checkClientTrusted(chain, authType, engine);
+            } catch (CertificateException e) {
+                if (CertificateChains.isSigned(all, authorities)
+                        && CertificateSummary.of(all, authorities)
+                                .expires()
+                                .isBefore(Instant.now())) {
+                    requireRules(chain, Usage.CLIENT);
+                    onlyExpired = true;
+                }
+                throw explained(e, chain, Usage.CLIENT, null);
             }
-            throw refusal;
+            admit(chain, Usage.CLIENT);
+        } catch (CertificateException refusal) {
+            throw new RefusedClientException(refusal, all, onlyExpired);
         }
-        requireClient(chain);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
         jdk().checkClientTrusted(chain, authType, socket);
-        requireClient(chain);
+        admit(chain, Usage.CLIENT);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType)
             throws CertificateException {
         jdk().checkClientTrusted(chain, authType);
-        requireClient(chain);
+        admit(chain, Usage.CLIENT);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType)
             throws CertificateException {
         jdk().checkServerTrusted(chain, authType);
-        requireAllowed(chain[0]);
+        admit(chain, Usage.SERVER);
     }
 
     /** Names the expired CAs too, so that their clients send a certificate and learn the cause. */

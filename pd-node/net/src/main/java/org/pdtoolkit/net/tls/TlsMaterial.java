@@ -84,26 +84,41 @@ final class TlsMaterial {
     }
 
     /**
-     * Creates a context that trusts the given {@link #anchors}.
+     * Creates a context.
      *
      * @throws TlsFileException if the JDK refuses the files
      */
-    SSLContext context(List<X509Certificate> anchors) {
+    SSLContext context(RuleCheckingTrustManager trust) {
         try {
             SSLContext made = SSLContext.getInstance("TLS");
             made.init(
                     keys,
                     sources.trustsAnybody()
                             ? InsecureTrustManagerFactory.INSTANCE.getTrustManagers()
-                            : trustManagers(anchors),
+                            : new TrustManager[] {trust},
                     null);
             return made;
-        } catch (GeneralSecurityException | IOException e) {
-            throw new TlsFileException(sources.files() + " cannot be used: " + e.getMessage(), e);
+        } catch (GeneralSecurityException e) {
+            throw unusable(e);
         }
     }
 
-    private TrustManager[] trustManagers(List<X509Certificate> anchors)
+    private TlsFileException unusable(Exception cause) {
+        return new TlsFileException(
+                sources.files() + " cannot be used: " + cause.getMessage(), cause);
+    }
+
+    /** Creates a trust manager with the present {@link #anchors}. */
+    RuleCheckingTrustManager trustManager() {
+        try {
+            return new RuleCheckingTrustManager(
+                    jdkTrustManager(anchors(Instant.now())), sources.rules(), revoked, authorities);
+        } catch (GeneralSecurityException | IOException e) {
+            throw unusable(e);
+        }
+    }
+
+    private X509ExtendedTrustManager jdkTrustManager(List<X509Certificate> anchors)
             throws GeneralSecurityException, IOException {
         // A null key store selects the system's CAs.
         KeyStore store = null;
@@ -117,9 +132,6 @@ final class TlsMaterial {
         TrustManagerFactory factory =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);
-        X509ExtendedTrustManager java = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
-        return new TrustManager[] {
-            new RuleCheckingTrustManager(java, sources.rules(), revoked, authorities)
-        };
+        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 }

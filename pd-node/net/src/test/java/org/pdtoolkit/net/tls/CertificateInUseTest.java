@@ -200,6 +200,57 @@ class CertificateInUseTest {
     }
 
     @Test
+    void aSessionEndsWithTheCertificateOfItsClient() throws Exception {
+        start(CertificateMistake.NONE);
+        X509Bundle ending = until("tikv", Duration.ofSeconds(4)).buildIssuedBy(authority);
+        Instant end = CertificateChains.expiry(ending.getCertificate());
+        SSLContext client = client(ending);
+        assertTrue(serves(client) || Instant.now().isAfter(end));
+
+        Await.until("the expiry", () -> Instant.now().isAfter(end.plusMillis(1)));
+
+        assertFalse(serves(client));
+    }
+
+    @Test
+    void aJudgementAgreesWithTheHandshakeAndAKnownClientsRefusalIsListed() throws Exception {
+        start(CertificateMistake.NONE);
+        X509Bundle other =
+                until("other", Duration.ofDays(9))
+                        .setIsCertificateAuthority(true)
+                        .buildSelfSigned();
+        X509Bundle foreign = until("tikv", Duration.ofDays(9)).buildIssuedBy(other);
+        assertFalse(serves(client(foreign)));
+        assertEquals(List.of(), inUse.clients());
+
+        for (X509Bundle bundle :
+                List.of(
+                        until("tikv", Duration.ofDays(9)).buildIssuedBy(authority),
+                        until("tikv", Duration.ofDays(9))
+                                .addExtendedKeyUsageServerAuth()
+                                .buildIssuedBy(authority),
+                        until("tikv", Duration.ofDays(-1)).buildIssuedBy(authority),
+                        until("unlisted", Duration.ofDays(9)).buildIssuedBy(authority),
+                        foreign)) {
+            Optional<String> refusal = inUse.judge(true).apply(List.of(bundle.getCertificate()));
+            assertEquals(refusal.isEmpty(), serves(client(bundle)), refusal::toString);
+        }
+
+        Await.until(
+                "the refusal",
+                () ->
+                        inUse.clients().stream()
+                                .anyMatch(
+                                        one ->
+                                                one.refused()
+                                                        && one.certificate()
+                                                                .issuer()
+                                                                .equals("CN=other")));
+        trust(authority, other);
+        assertTrue(inUse.clients().stream().noneMatch(PresentedCertificates.Client::refused));
+    }
+
+    @Test
     void newFilesHealAPortWhoseOnlyCaHasExpired() throws Exception {
         start(CertificateMistake.EXPIRED);
         X509Bundle expired =

@@ -34,7 +34,7 @@ class PresentedCertificatesTest {
     }
 
     private List<String> listed() {
-        return record.list(List.of(authority.getCertificate())).stream()
+        return record.list(List.of(authority.getCertificate()), chain -> true).stream()
                 .map(
                         client ->
                                 client.name()

@@ -57,6 +57,10 @@ public final class CertificateMetrics {
                     && client.lastSeen().plus(RECENT).isBefore(Instant.now())) {
                 continue;
             }
+            if (client.refused() && client.certificate().expires().isAfter(Instant.now())) {
+                // The alert on this state is about expiry.
+                continue;
+            }
             String state = client.refused() ? "refused" : "accepted";
             String subject = client.certificate().subject();
             Set<String> shown = subjects.computeIfAbsent(state, first -> new HashSet<>());

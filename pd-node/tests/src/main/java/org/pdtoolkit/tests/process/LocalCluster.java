@@ -67,9 +67,9 @@ public class LocalCluster implements AutoCloseable {
     /**
      * Creates a cluster.
      *
-     * @param extra additional arguments by member name
+     * @param extra additional arguments by member name, which override those of {@code tls}
      */
-    private LocalCluster(
+    LocalCluster(
             List<String> storages,
             Path directory,
             Function<String, List<String>> jvmFlags,

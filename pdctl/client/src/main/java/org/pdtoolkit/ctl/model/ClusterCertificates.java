@@ -2,14 +2,13 @@ package org.pdtoolkit.ctl.model;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.pdtoolkit.ctl.client.CertificateFiles;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Probe;
@@ -17,13 +16,13 @@ import org.pdtoolkit.units.CertificateSummary;
 
 /**
  * All certificates that pdctl can see: its own, the members', and those of their clients. The view
- * of {@code certs} and {@code doctor}.
+ * of {@code certs}, {@code doctor} and {@code member ok-to-stop}.
  *
  * @param entries one for each certificate, the earliest expiry first
  * @param notSeen what is missing from the view, and why
  */
 public record ClusterCertificates(
-        List<Entry> entries, List<Problem> problems, List<String> notSeen) {
+        List<Entry> entries, List<Problem> problems, List<Refusal> refusals, List<String> notSeen) {
     /** Who uses a certificate. If several do, the first of these describes it. */
     public enum Kind {
         MEMBER,
@@ -35,7 +34,7 @@ public record ClusterCertificates(
      * One certificate.
      *
      * @param users the names of the members, or else the addresses of the clients
-     * @param refused whether a member has refused it as expired
+     * @param refused whether a member has refused a handshake with it
      */
     public record Entry(
             CertificateSummary certificate,
@@ -71,6 +70,59 @@ public record ClusterCertificates(
     public record Problem(String member, String text, boolean atRestart) {}
 
     /**
+     * A certificate in use that a member would refuse on a new connection.
+     *
+     * @param user the name of a member, or the address of a client
+     * @param dependents the members whose restart needs such a connection
+     */
+    public record Refusal(
+            String member,
+            CertificateSummary certificate,
+            Kind kind,
+            String user,
+            String reason,
+            Set<String> dependents) {
+        public String text() {
+            return member
+                    + " would refuse "
+                    + (kind == Kind.MEMBER
+                            ? user
+                            : "the client " + certificate.subject() + " at " + user)
+                    + " on a new connection: "
+                    + reason;
+        }
+    }
+
+    /**
+     * One use of a certificate, which every other member must accept.
+     *
+     * @param connectedTo the members to which a client has a connection
+     */
+    private record Use(
+            String role,
+            MemberCertificates.Certificate certificate,
+            Kind kind,
+            String user,
+            Set<String> connectedTo) {
+        String query() {
+            return role + "." + certificate.chain();
+        }
+
+        Refusal refusedBy(String member, String reason) {
+            return new Refusal(
+                    member,
+                    certificate.summary(),
+                    kind,
+                    user,
+                    reason,
+                    kind == Kind.MEMBER ? Set.of(user, member) : connectedTo);
+        }
+    }
+
+    /** A client as one member has seen it. */
+    private record Sighting(String member, MemberCertificates.Client client) {}
+
+    /**
      * Asks all members.
      *
      * @throws CtlException if pdctl's own files are invalid, or all members deny the permission
@@ -79,7 +131,8 @@ public record ClusterCertificates(
         List<Entry> entries = new ArrayList<>();
         List<Problem> problems = new ArrayList<>();
         List<String> notSeen = new ArrayList<>();
-        List<MemberCertificates.Client> clients = new ArrayList<>();
+        List<Use> uses = new ArrayList<>();
+        Map<List<?>, List<Sighting>> clients = new LinkedHashMap<>();
         CertificateFiles.own(connection)
                 .ifPresent(
                         own ->
@@ -94,8 +147,11 @@ public record ClusterCertificates(
                 MemberRead.all(connection, states, MemberCertificates::read)) {
             String name = read.member();
             if (read.ok() && read.value().isPresent()) {
-                add(name, read.value().get(), entries, problems);
-                clients.addAll(read.value().get().clients());
+                add(name, read.value().get(), entries, problems, uses);
+                for (MemberCertificates.Client client : read.value().get().clients()) {
+                    clients.computeIfAbsent(identity(client), key -> new ArrayList<>())
+                            .add(new Sighting(name, client));
+                }
             } else if (read.ok()) {
                 notSeen.add(
                         name
@@ -106,10 +162,7 @@ public record ClusterCertificates(
                         name + " did not report its certificates: " + read.failure().getMessage());
             }
         }
-        for (MemberCertificates.Client client : withoutReplaced(clients)) {
-            entries.add(
-                    entry(client.certificate(), Kind.CLIENT, client.address(), client.refused()));
-        }
+        clients.values().forEach(sightings -> addClient(sightings, entries, uses));
         for (MemberStates.Member member : states.reachable()) {
             presentedBy(member, entries)
                     .ifPresent(
@@ -122,17 +175,89 @@ public record ClusterCertificates(
                                                     Set.of(),
                                                     false)));
         }
+        List<Refusal> refusals = judge(connection, states, uses, notSeen);
+        return new ClusterCertificates(
+                merged(entries), problems.stream().distinct().toList(), refusals, notSeen);
+    }
+
+    private static List<Entry> merged(List<Entry> entries) {
         Map<String, Entry> merged = new LinkedHashMap<>();
         entries.forEach(
                 entry -> merged.merge(entry.certificate().fingerprint(), entry, Entry::merge));
-        return new ClusterCertificates(
-                merged.values().stream()
-                        .sorted(
-                                Comparator.comparing((Entry entry) -> entry.certificate().expires())
-                                        .thenComparing(entry -> entry.certificate().subject()))
-                        .toList(),
-                problems.stream().distinct().toList(),
-                notSeen);
+        return merged.values().stream()
+                .sorted(
+                        Comparator.comparing((Entry entry) -> entry.certificate().expires())
+                                .thenComparing(entry -> entry.certificate().subject()))
+                .toList();
+    }
+
+    /** Lets each member judge the uses with its own files and rules. */
+    private static List<Refusal> judge(
+            Connection connection, MemberStates states, List<Use> uses, List<String> notSeen) {
+        List<String> queries =
+                uses.stream()
+                        .filter(use -> !use.certificate.chain().isEmpty())
+                        .map(Use::query)
+                        .distinct()
+                        .toList();
+        Map<List<?>, Refusal> refusals = new LinkedHashMap<>();
+        if (uses.isEmpty()) {
+            return List.of();
+        }
+        for (MemberRead<Optional<Map<String, String>>> read :
+                MemberRead.all(
+                        connection,
+                        states,
+                        client -> MemberCertificates.refusals(client, queries))) {
+            String member = read.member();
+            if (queries.isEmpty() || !read.ok() || read.value().isEmpty()) {
+                notSeen.add("not checked: whether " + member + " accepts the other certificates");
+                continue;
+            }
+            for (Use use : uses) {
+                String reason = read.value().get().get(use.query());
+                // A member is also a client of the others.
+                String fingerprint = use.certificate.summary().fingerprint();
+                if (reason != null
+                        && !use.user.equals(member)
+                        && (use.kind == Kind.MEMBER || !isOfMember(fingerprint, uses))) {
+                    refusals.putIfAbsent(
+                            List.of(member, fingerprint, use.user), use.refusedBy(member, reason));
+                }
+            }
+        }
+        return List.copyOf(refusals.values());
+    }
+
+    private static boolean isOfMember(String fingerprint, List<Use> uses) {
+        return uses.stream()
+                .takeWhile(use -> use.kind == Kind.MEMBER)
+                .anyMatch(use -> use.certificate.summary().fingerprint().equals(fingerprint));
+    }
+
+    public List<Refusal> refusalsOf(Entry entry) {
+        return refusals.stream()
+                .filter(
+                        one ->
+                                one.certificate
+                                        .fingerprint()
+                                        .equals(entry.certificate.fingerprint()))
+                .toList();
+    }
+
+    /**
+     * Returns why a member, or a client that is connected to it, could not come back from its
+     * restart.
+     */
+    public List<String> restartProblems(String member) {
+        return Stream.concat(
+                        problems.stream()
+                                .filter(one -> one.atRestart && one.member.equals(member))
+                                .map(Problem::text),
+                        refusals.stream()
+                                .filter(one -> one.dependents.contains(member))
+                                .map(Refusal::text))
+                .toList();
     }
 
     /**
@@ -153,9 +278,17 @@ public record ClusterCertificates(
     }
 
     private static void add(
-            String name, MemberCertificates view, List<Entry> entries, List<Problem> problems) {
+            String name,
+            MemberCertificates view,
+            List<Entry> entries,
+            List<Problem> problems,
+            List<Use> uses) {
         for (MemberCertificates.Port port : view.ports()) {
             entries.add(entry(port.certificate(), Kind.MEMBER, name, false));
+            for (String role :
+                    port.name().equals("peer") ? List.of("peer") : List.of("client", "server")) {
+                uses.add(new Use(role, port.certificate(), Kind.MEMBER, name, Set.of()));
+            }
             port.restartProblems().forEach(text -> problems.add(new Problem(name, text, true)));
             port.problems().stream()
                     .filter(text -> !port.restartProblems().contains(text))
@@ -163,25 +296,34 @@ public record ClusterCertificates(
         }
     }
 
-    /** A client may have shown its new certificate to only some of the members. */
-    private static List<MemberCertificates.Client> withoutReplaced(
-            List<MemberCertificates.Client> clients) {
-        Map<List<?>, CertificateSummary> newest = new HashMap<>();
-        for (MemberCertificates.Client client : clients) {
-            newest.merge(
-                    identity(client),
-                    client.certificate().summary(),
-                    BinaryOperator.maxBy(Comparator.comparing(CertificateSummary::expires)));
+    /** Adds the certificate that a client has presented last, to whichever member. */
+    private static void addClient(List<Sighting> sightings, List<Entry> entries, List<Use> uses) {
+        MemberCertificates.Client last =
+                sightings.stream()
+                        .map(Sighting::client)
+                        .max(
+                                Comparator.comparing(MemberCertificates.Client::presented)
+                                        .thenComparing(MemberCertificates.Client::refused))
+                        .orElseThrow();
+        Set<String> connectedTo = new TreeSet<>();
+        for (Sighting one : sightings) {
+            if (one.client.connected()) {
+                connectedTo.add(one.member);
+            }
+            if (one.client
+                    .certificate()
+                    .summary()
+                    .fingerprint()
+                    .equals(last.certificate().summary().fingerprint())) {
+                entries.add(
+                        entry(
+                                one.client.certificate(),
+                                Kind.CLIENT,
+                                last.address(),
+                                one.client.refused()));
+            }
         }
-        return clients.stream()
-                .filter(
-                        client -> {
-                            CertificateSummary own = client.certificate().summary();
-                            CertificateSummary best = newest.get(identity(client));
-                            return own.fingerprint().equals(best.fingerprint())
-                                    || own.expires().equals(best.expires());
-                        })
-                .toList();
+        uses.add(new Use("client", last.certificate(), Kind.CLIENT, last.address(), connectedTo));
     }
 
     private static List<?> identity(MemberCertificates.Client client) {

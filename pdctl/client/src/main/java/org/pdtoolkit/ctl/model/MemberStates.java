@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Endpoint;
@@ -207,6 +208,12 @@ public record MemberStates(
             return reachable()
                     && !clientUrls.isEmpty()
                     && !MemberReport.endpoints(clientUrls).containsAll(endpoints());
+        }
+
+        public boolean usesTls() {
+            return Stream.of(List.of(address), clientUrls, peerUrls)
+                    .flatMap(List::stream)
+                    .anyMatch(url -> url.startsWith("https:"));
         }
 
         public Role role() {

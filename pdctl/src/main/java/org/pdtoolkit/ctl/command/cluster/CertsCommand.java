@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -24,6 +25,7 @@ import org.pdtoolkit.units.CertificateSummary;
 /** {@code certs}: lists the certificates of the members and their clients. */
 public final class CertsCommand implements TableView {
     private static final int ITEMS_SHOWN = 3;
+    private static final int REFUSALS_SHOWN = 10;
 
     private final ClusterCertificates view;
     private final Instant now;
@@ -44,7 +46,8 @@ public final class CertsCommand implements TableView {
                         "Asks each member, and needs no quorum. The earliest expiry comes first; it"
                                 + " is that of the certificate or of one of its issuers. The status"
                                 + " is 'expiring' within 30 days, and 'refused' if a member has"
-                                + " refused a client as expired.",
+                                + " refused it, or would on a new connection. Each"
+                                + " member judges that with its own CA file and rules.",
                         "A member lists a client while it is connected and for 25 hours afterwards,"
                                 + " with the certificate of its latest connection. A"
                                 + " restart empties"
@@ -62,6 +65,7 @@ public final class CertsCommand implements TableView {
                 ClusterCertificates.read(connection, MemberStates.read(connection));
         call.show(new CertsCommand(view, connection.now()));
         view.problems().forEach(problem -> call.note(problem.member() + ": " + problem.text()));
+        view.refusals().stream().limit(REFUSALS_SHOWN).forEach(one -> call.note(one.text()));
         view.notSeen().forEach(call::note);
         if (view.entries().isEmpty()) {
             call.note("no certificate was seen; the client URLs do not use TLS");
@@ -73,6 +77,8 @@ public final class CertsCommand implements TableView {
             return "refused";
         } else if (entry.certificate().expires().isBefore(now)) {
             return "expired";
+        } else if (!view.refusalsOf(entry).isEmpty()) {
+            return "refused";
         }
         return entry.certificate().isDue(now) ? "expiring" : "ok";
     }
@@ -97,6 +103,9 @@ public final class CertsCommand implements TableView {
             json.put("expiring_issuer", certificate.expiringIssuer());
             json.put("status", status(entry));
             json.put("fingerprint", certificate.fingerprint());
+            Map<String, String> refusedBy = new TreeMap<>();
+            view.refusalsOf(entry).forEach(one -> refusedBy.put(one.member(), one.reason()));
+            json.put("refused_by", refusedBy);
             certificates.add(json);
         }
         List<Object> problems = new ArrayList<>();

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.doctor;
 
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -33,14 +34,13 @@ final class CertificateExpiryChecks {
             return;
         }
         view.problems().forEach(this::files);
+        Instant now = cluster.connection().now();
+        refusals(
+                view.refusals().stream()
+                        .filter(one -> one.certificate().expires().isAfter(now))
+                        .toList());
         List<Entry> due =
-                view.entries().stream()
-                        .filter(
-                                entry ->
-                                        entry.refused()
-                                                || entry.certificate()
-                                                        .isDue(cluster.connection().now()))
-                        .toList();
+                view.entries().stream().filter(entry -> entry.certificate().isDue(now)).toList();
         due.stream().filter(entry -> entry.kind() != Kind.CLIENT).forEach(this::expiry);
         List<Entry> clients = due.stream().filter(entry -> entry.kind() == Kind.CLIENT).toList();
         clients(
@@ -55,9 +55,19 @@ final class CertificateExpiryChecks {
                 CHECK,
                 "the certificates are valid until at least "
                         + day(view.entries().get(0).certificate())
-                        + (view.notSeen().isEmpty()
-                                ? ""
-                                : ", but those of clients were not all seen"));
+                        + (view.notSeen().isEmpty() ? "" : ", but not all were seen or checked"));
+    }
+
+    private void refusals(List<ClusterCertificates.Refusal> all) {
+        if (!all.isEmpty()) {
+            report.warning(
+                    CHECK,
+                    all.get(0).text()
+                            + (all.size() > 1 ? "; and " + (all.size() - 1) + " more" : ""),
+                    "restart nothing; first make that member accept the certificate,"
+                            + " or replace it. Open connections still work",
+                    commands.pdctl("certs"));
+        }
     }
 
     private void files(ClusterCertificates.Problem problem) {

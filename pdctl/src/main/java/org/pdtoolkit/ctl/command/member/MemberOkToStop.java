@@ -18,8 +18,7 @@ import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.model.MemberCertificates;
+import org.pdtoolkit.ctl.model.ClusterCertificates;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
@@ -40,6 +39,7 @@ final class MemberOkToStop implements TableView {
     private static final Duration REDIAL = Duration.ofSeconds(3);
 
     private static final long POLL_MILLIS = 500;
+    private static final int PROBLEMS_SHOWN = 3;
 
     private final MemberStates states;
     private final PeerLinks links;
@@ -69,9 +69,9 @@ final class MemberOkToStop implements TableView {
                                 + " leader and is at most 1,000 log entries behind. Learners do not"
                                 + " count, nor do members that pdctl cannot reach.",
                         "While a TiDB runs, one of the remaining voters must have been a voter for"
-                                + " 65 s. The answer is also no if a member could not"
-                                + " come back with"
-                                + " the TLS files on its disk, or if its storage is damaged and"
+                                + " 65 s. The answer is also no if a certificate would be"
+                                + " refused when the member or its clients connect again,"
+                                + " or if its storage is damaged and"
                                 + " its memory may hold the only copy.")
                 .example(EXAMPLE, "pdctl member ok-to-stop pd4 pd5");
     }
@@ -127,24 +127,27 @@ final class MemberOkToStop implements TableView {
     }
 
     private void readTlsFiles(Invocation call) {
-        for (Member member : states.reachable().stream().filter(this::stops).toList()) {
-            try {
-                MemberCertificates.read(
-                                new PdClient(
-                                        call.settings()
-                                                .connection()
-                                                .withEndpoints(member.endpoints())))
-                        .map(MemberCertificates::restartProblems)
-                        .filter(problems -> !problems.isEmpty())
-                        .ifPresent(
-                                problems ->
-                                        unusableFiles.put(
-                                                member.label(), String.join("; ", problems)));
-            } catch (CtlException e) {
-                Cancellation.check();
-                call.note(
-                        "not checked: the TLS files of " + member.label() + ": " + e.getMessage());
+        if (states.reachable().stream().noneMatch(Member::usesTls)) {
+            return;
+        }
+        try {
+            ClusterCertificates view =
+                    ClusterCertificates.read(call.settings().connection(), states);
+            for (String name : names) {
+                List<String> problems = view.restartProblems(name);
+                if (!problems.isEmpty()) {
+                    unusableFiles.put(
+                            name,
+                            String.join(
+                                    "; ",
+                                    problems.subList(
+                                            0, Math.min(PROBLEMS_SHOWN, problems.size()))));
+                }
             }
+            view.notSeen().forEach(call::note);
+        } catch (CtlException e) {
+            Cancellation.check();
+            call.note("not checked: the TLS files: " + e.getMessage());
         }
     }
 
@@ -249,7 +252,11 @@ final class MemberOkToStop implements TableView {
         }
         if (keepsQuorum() && !unusableFiles.isEmpty()) {
             String first = unusableFiles.firstKey();
-            return subject + ": " + first + " could not come back: " + unusableFiles.get(first);
+            return subject
+                    + ": "
+                    + first
+                    + " or its clients could not come back: "
+                    + unusableFiles.get(first);
         }
         if (keepsQuorum() && !safe()) {
             return subject
@@ -271,7 +278,7 @@ final class MemberOkToStop implements TableView {
             return "'pdctl recover' prints the steps that save it";
         }
         if (keepsQuorum() && !unusableFiles.isEmpty()) {
-            return "correct the TLS files of " + String.join(", ", unusableFiles.keySet());
+            return "correct the TLS files; 'pdctl certs' lists all that is wrong";
         }
         if (keepsQuorum()) {
             return "try again in "

@@ -1,10 +1,19 @@
 package org.pdtoolkit.pdapi.http.member;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.pdtoolkit.cluster.access.Role;
@@ -12,20 +21,27 @@ import org.pdtoolkit.cluster.access.RolePolicy;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
+import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.tls.CertificateInUse;
 import org.pdtoolkit.net.tls.PresentedCertificates;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.PdApi;
+import org.pdtoolkit.units.CertificateChains;
 import org.pdtoolkit.units.CertificateSummary;
+import org.pdtoolkit.wire.ApiException;
+import org.pdtoolkit.wire.RequestErrors;
 
 /**
  * Lists the certificates of the member that receives the request, and those that clients have
- * presented to it. Needs no quorum. PD does not have this endpoint.
+ * presented to it, and says which chains it would refuse. Needs no quorum. PD does not have these
+ * endpoints.
  */
 public final class CertificateEndpoints implements HttpEndpoints {
     private final Map<String, CertificateInUse> ports;
+    private final Optional<CertificateInUse> outgoing;
+    private final Supplier<List<String>> failedCalls;
     private final Supplier<RolePolicy> roles;
     private final BackgroundPool pool;
 
@@ -33,11 +49,19 @@ public final class CertificateEndpoints implements HttpEndpoints {
      * Creates the endpoints.
      *
      * @param ports the certificates of the ports that use TLS, by "client" and "peer"
+     * @param outgoing the files with which this member calls the client ports of the others
+     * @param failedCalls describes those calls whose handshake fails
      * @param pool reads the files
      */
     public CertificateEndpoints(
-            Map<String, CertificateInUse> ports, Supplier<RolePolicy> roles, BackgroundPool pool) {
+            Map<String, CertificateInUse> ports,
+            Optional<CertificateInUse> outgoing,
+            Supplier<List<String>> failedCalls,
+            Supplier<RolePolicy> roles,
+            BackgroundPool pool) {
         this.ports = ports;
+        this.outgoing = outgoing;
+        this.failedCalls = failedCalls;
         this.roles = roles;
         this.pool = pool;
     }
@@ -48,6 +72,71 @@ public final class CertificateEndpoints implements HttpEndpoints {
                 "GET",
                 PdApi.V1 + "/admin/certificates",
                 (call, variables) -> pool.submit(this::list).exceptionally(FailureReplies::failed));
+        router.add(
+                "GET",
+                PdApi.V1 + "/admin/certificates/check",
+                (call, variables) -> {
+                    List<String> chains = Query.values(call, "chain");
+                    return pool.submit(() -> check(chains)).exceptionally(FailureReplies::failed);
+                });
+    }
+
+    /** Each parameter is a use, a dot, and a chain in the form of {@link #encode}. */
+    private HttpReply check(List<String> parameters) {
+        Map<String, List<Function<List<X509Certificate>, Optional<String>>>> judges =
+                new HashMap<>();
+        List<String> refusals = new ArrayList<>();
+        for (String parameter : parameters) {
+            String[] parts = parameter.split("\\.", 2);
+            List<X509Certificate> chain = decode(parts[parts.length - 1]);
+            refusals.add(
+                    judges.computeIfAbsent(parts[0], this::judges).stream()
+                            .flatMap(judge -> judge.apply(chain).stream())
+                            .findFirst()
+                            .orElse(""));
+        }
+        return HttpResponses.tree(200, Map.of("refusals", refusals));
+    }
+
+    private List<Function<List<X509Certificate>, Optional<String>>> judges(String use) {
+        return switch (use) {
+            case "client" ->
+                    Stream.ofNullable(ports.get("client")).map(port -> port.judge(true)).toList();
+            case "server" -> outgoing.stream().map(files -> files.judge(false)).toList();
+            case "peer" ->
+                    Stream.ofNullable(ports.get("peer"))
+                            .flatMap(port -> Stream.of(port.judge(true), port.judge(false)))
+                            .toList();
+            default -> throw invalid(use, "client, server or peer before the dot");
+        };
+    }
+
+    /** Returns the certificates in DER, one after the other, in URL-safe Base64. */
+    private static String encode(List<X509Certificate> chain) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        try {
+            for (X509Certificate one : chain) {
+                all.writeBytes(one.getEncoded());
+            }
+        } catch (CertificateException e) {
+            throw new IllegalStateException("cannot encode a parsed certificate", e);
+        }
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(all.toByteArray());
+    }
+
+    private static List<X509Certificate> decode(String text) {
+        List<X509Certificate> chain = new ArrayList<>();
+        try {
+            ByteArrayInputStream in = new ByteArrayInputStream(Base64.getUrlDecoder().decode(text));
+            do {
+                chain.add(
+                        (X509Certificate)
+                                CertificateFactory.getInstance("X.509").generateCertificate(in));
+            } while (in.available() > 0);
+        } catch (CertificateException | IllegalArgumentException e) {
+            throw invalid(text, "DER certificates in URL-safe Base64");
+        }
+        return chain;
     }
 
     private HttpReply list() {
@@ -58,8 +147,15 @@ public final class CertificateEndpoints implements HttpEndpoints {
                     Map<String, Object> json = new LinkedHashMap<>();
                     json.put("port", port);
                     json.put("certificate", toJson(certificate.summary(), certificate.name()));
-                    json.put("problems", certificate.problems());
-                    json.put("restart_problems", certificate.restartProblems());
+                    json.put("chain", encode(certificate.chain()));
+                    List<String> seen = port.equals("client") ? failedCalls.get() : List.of();
+                    json.put(
+                            "problems",
+                            Stream.concat(certificate.problems().stream(), seen.stream()).toList());
+                    json.put(
+                            "restart_problems",
+                            Stream.concat(certificate.restartProblems().stream(), seen.stream())
+                                    .toList());
                     own.add(json);
                 });
         Map<String, Object> json = new LinkedHashMap<>();
@@ -76,9 +172,11 @@ public final class CertificateEndpoints implements HttpEndpoints {
     private Map<String, Object> toJson(PresentedCertificates.Client client) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("certificate", toJson(client.certificate(), client.name()));
+        json.put("chain", encode(client.chain()));
         json.put("address", client.address());
         json.put("refused", client.refused());
         json.put("connections", (long) client.connections());
+        json.put("presented", client.presented().truncatedTo(ChronoUnit.MILLIS).toString());
         json.put("last_seen", client.lastSeen().truncatedTo(ChronoUnit.SECONDS).toString());
         return json;
     }
@@ -93,5 +191,13 @@ public final class CertificateEndpoints implements HttpEndpoints {
         json.put("expires", certificate.expires().toString());
         json.put("expiring_issuer", certificate.expiringIssuer());
         return json;
+    }
+
+    private static ApiException invalid(String value, String expected) {
+        return new ApiException(
+                RequestErrors.INVALID_PARAMETER,
+                "chain",
+                CertificateChains.printable(value),
+                expected);
     }
 }

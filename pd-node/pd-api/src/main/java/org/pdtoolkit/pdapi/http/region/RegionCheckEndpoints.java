@@ -67,7 +67,7 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
                     case "all" -> Scope.ALL;
                     default ->
                             throw new ApiException(
-                                    RequestErrors.REGION_QUERY,
+                                    RequestErrors.INVALID_PARAMETER,
                                     "examine",
                                     word,
                                     "none, unhealthy or all");

@@ -120,6 +120,6 @@ public final class RegionQueryEndpoints implements HttpEndpoints {
     }
 
     private static ApiException invalid(String name, String value, String expected) {
-        return new ApiException(RequestErrors.REGION_QUERY, name, value, expected);
+        return new ApiException(RequestErrors.INVALID_PARAMETER, name, value, expected);
     }
 }
