@@ -82,8 +82,8 @@ public final class Output {
             case JSON -> Json.pretty(view.tree());
             case JSONL -> lines(Records.of(view.tree()));
             case YAML -> yaml(view.tree());
-            case CSV -> sheet(false).text(Records.of(view.tree()), view::extraColumns);
-            case TSV -> sheet(true).text(Records.of(view.tree()), view::extraColumns);
+            case CSV -> sheet(false).text(view.records(), view::extraColumns);
+            case TSV -> sheet(true).text(view.records(), view::extraColumns);
             case TABLE -> throw new IllegalStateException("tables are rendered separately");
         };
     }

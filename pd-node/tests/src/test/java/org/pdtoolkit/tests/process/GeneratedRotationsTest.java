@@ -1,5 +1,7 @@
 package org.pdtoolkit.tests.process;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -119,6 +121,8 @@ class GeneratedRotationsTest {
             cluster = members;
             cluster.start();
             Await.until("the members", () -> pdctl("wait ready --members 3").exitCode() == 0);
+            assertEquals(
+                    MEMBERS.size() + 1, pdctl("certs -o csv --no-headers").out().lines().count());
             for (int step = 0; step <= STEPS; step++) {
                 Await.value(
                         "verdicts that agree in step " + step,

@@ -88,7 +88,7 @@ public final class CertsCommand implements TableView {
     }
 
     @Override
-    public Object tree() {
+    public List<?> records() {
         List<Object> certificates = new ArrayList<>();
         for (Entry entry : view.entries()) {
             CertificateSummary certificate = entry.certificate();
@@ -108,6 +108,11 @@ public final class CertsCommand implements TableView {
             json.put("refused_by", refusedBy);
             certificates.add(json);
         }
+        return certificates;
+    }
+
+    @Override
+    public Object tree() {
         List<Object> problems = new ArrayList<>();
         for (ClusterCertificates.Problem problem : view.problems()) {
             Map<String, Object> json = new LinkedHashMap<>();
@@ -117,7 +122,7 @@ public final class CertsCommand implements TableView {
             problems.add(json);
         }
         Map<String, Object> tree = new LinkedHashMap<>();
-        tree.put("certificates", certificates);
+        tree.put("certificates", records());
         tree.put("problems", problems);
         tree.put("not_seen", view.notSeen());
         return tree;
