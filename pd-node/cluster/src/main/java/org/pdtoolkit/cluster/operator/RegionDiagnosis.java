@@ -10,6 +10,8 @@ import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.operator.Operator;
+import org.pdtoolkit.schedule.operator.RemovePeer;
+import org.pdtoolkit.schedule.operator.TransferLeader;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.LabelPurpose;
@@ -70,7 +72,7 @@ final class RegionDiagnosis {
         if (lacksQuorum) {
             return RepairState.BLOCKED;
         }
-        if (running != null) {
+        if (isRepairing()) {
             return RepairState.RUNNING;
         }
         if (blocked) {
@@ -84,6 +86,25 @@ final class RegionDiagnosis {
         return !region.healthy() || region.peers().stream().anyMatch(this::isAway)
                 ? RepairState.WAITING
                 : RepairState.BLOCKED;
+    }
+
+    /** Returns whether an operator runs that is no mere leader transfer, and keeps no down peer. */
+    private boolean isRepairing() {
+        if (running == null
+                || (running.steps().stream().allMatch(TransferLeader.class::isInstance)
+                        && !running.layoutChange().improves())) {
+            return false;
+        }
+        return findings.stream()
+                .filter(finding -> finding.cause() == Finding.Cause.PEER_DOWN)
+                .allMatch(
+                        down ->
+                                running.steps().stream()
+                                        .anyMatch(
+                                                step ->
+                                                        step instanceof RemovePeer remove
+                                                                && remove.peer().storeId()
+                                                                        == down.storeId()));
     }
 
     private boolean isAway(Peer peer) {
@@ -124,7 +145,7 @@ final class RegionDiagnosis {
         if (needsChange) {
             findings.addAll(repair.disabledRepair());
         }
-        if (running == null) {
+        if (!isRepairing()) {
             findings.addAll(repair.missingTargets(region, next));
         }
         findings.addAll(repair.strandedLeader(region));

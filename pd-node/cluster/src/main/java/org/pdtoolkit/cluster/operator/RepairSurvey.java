@@ -70,6 +70,7 @@ public final class RepairSurvey {
     private boolean complete = true;
     private int unreported;
     private boolean holes;
+    private RegionQuery unhealthy;
     private KeySpan left = KeySpan.ALL;
 
     public RepairSurvey(PdScheduling cluster) {
@@ -107,35 +108,32 @@ public final class RepairSurvey {
         RegionIndex regions = state.cluster().regions();
         unreported = regions.size() - regions.reported();
         holes = !regions.coversAllKeys();
-        return RegionQuery.of(state.cluster(), UNHEALTHY, false);
+        unhealthy = RegionQuery.of(state.cluster(), UNHEALTHY, false);
+        return unhealthy;
     }
 
-    private CompletableFuture<Void> diagnose(List<Region> unhealthy) {
-        complete = unhealthy.size() < REGIONS_MAX;
-        Iterator<Region> next = unhealthy.iterator();
+    private CompletableFuture<Void> diagnose(List<Region> scanned) {
+        complete = scanned.size() < REGIONS_MAX;
+        Iterator<Region> next = scanned.iterator();
         return cluster.inSteps(
                 state -> {
                     for (int i = 0; i < DIAGNOSES_PER_TASK && next.hasNext(); i++) {
-                        add(state, next.next());
+                        // The region may have changed since the scan.
+                        Region region = state.cluster().regions().get(next.next().id());
+                        if (region != null
+                                && state.cluster().regions().reported(region)
+                                && unhealthy.accepts(region)) {
+                            add(state, region);
+                        }
                     }
                     return next.hasNext();
                 });
     }
 
-    private void add(Scheduling state, Region scanned) {
-        Region region = state.cluster().regions().get(scanned.id());
-        if (region != null && !state.cluster().regions().reported(region)) {
-            return;
-        }
-        // A region that has changed since the scan may be healthy by now, or have more steps ahead.
-        boolean changed =
-                region == null
-                        || !region.epoch().equals(scanned.epoch())
-                        || region.leaderId() != scanned.leaderId()
-                        || region.healthy() != scanned.healthy();
-        RepairState repair =
-                changed ? RepairState.RUNNING : new RegionDiagnosis(state, region).repairState();
-        repairs.computeIfAbsent(repair, key -> new ArrayList<>()).add(scanned.id());
+    private void add(Scheduling state, Region region) {
+        repairs.computeIfAbsent(
+                        new RegionDiagnosis(state, region).repairState(), key -> new ArrayList<>())
+                .add(region.id());
     }
 
     /** Returns whether regions are left to check. */

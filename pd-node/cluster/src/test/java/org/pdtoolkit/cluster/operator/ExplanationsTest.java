@@ -20,6 +20,7 @@ import org.pdtoolkit.cluster.support.ScriptedScheduling;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.checker.Checker;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.operator.OperatorFactory;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.query.RegionFilter;
 import org.pdtoolkit.schedule.query.RegionQuery;
@@ -503,6 +504,17 @@ class ExplanationsTest {
         assertEquals(Map.of(RepairState.BLOCKED, List.of(100L)), repairs(RepairSurvey.Scope.ALL));
         assertTrue(regionText().contains("pdctl operator add transfer-peer 100 3 4"), regionText());
         assertFalse(patrolRepairs());
+    }
+
+    @Test
+    void anOperatorThatKeepsTheDownPeerIsNoRepair() {
+        Region region = cluster.regions().get(100);
+        assertTrue(
+                state.operators()
+                        .add(OperatorFactory.transferLeader(cluster, region, "balance-leader", 2)));
+        reportDown(3, 172_800);
+
+        assertEquals(Map.of(RepairState.BLOCKED, List.of(100L)), repairs(RepairSurvey.Scope.ALL));
     }
 
     @Test

@@ -119,6 +119,11 @@ public final class RegionQuery {
         return new Result(ranking.result(), matched, unreported);
     }
 
+    /** Applies the filter to a later version of a region. */
+    public boolean accepts(Region region) {
+        return wanted.test(region);
+    }
+
     private boolean examine(Region region) {
         boolean passes = wanted.test(region);
         matched += passes ? 1 : 0;

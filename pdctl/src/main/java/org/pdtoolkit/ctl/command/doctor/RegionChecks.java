@@ -226,6 +226,8 @@ final class RegionChecks {
                     finding + "; this server does not say whether it repairs them",
                     "wait, and see what remains",
                     commands.pdctl("wait idle"));
+        } else if (examples.isEmpty() && !finding.contains("pending-peer")) {
+            report.warning(REPLICAS, finding + "; that has just changed", "run doctor again");
         } else if (examples.isEmpty()) {
             report.warning(
                     REPLICAS,
