@@ -18,9 +18,9 @@ public enum ClusterErrors implements ErrorRow {
     STORES_UNSETTLED(
             "PD-1667",
             refused(),
-            "the store list may be incomplete: PD was restored or forced to a new cluster, and its"
-                    + " leader still waits for the stores' heartbeats",
-            "retry in 20 s"),
+            "the store list may be incomplete: a store is unregistered, or the leader"
+                    + " of a recovered cluster still waits for the stores' heartbeats",
+            "retry in 20 s, or restart the stores that 'pdctl doctor' names"),
     STORE_REMOVED(
             "PD-1603",
             ErrorForm.header(ErrorType.STORE_TOMBSTONE, 410),

@@ -44,6 +44,19 @@ public final class HealthNotes {
                 });
     }
 
+    /**
+     * Like {@link #afterChecks} for pd-ctl's output, which gets a note only about unreported
+     * regions.
+     */
+    public static void afterRawCheck(Invocation call) {
+        Cancellation.orElse(
+                () -> {
+                    noteNewLeader(call, call.failFastClient(), null);
+                    return true;
+                },
+                false);
+    }
+
     /** Says whether a table or picture that sums up regions includes some that do not serve. */
     public static void afterSummary(Invocation call) {
         if (!call.isForPeople() && call.settings().format() != Format.TABLE) {
@@ -91,7 +104,8 @@ public final class HealthNotes {
         RegionRepairs known = RegionRepairs.read(client, "none");
         if (known.unreported() > 0) {
             call.note(INCOMPLETE + known.unreportedText() + "; '--check not-reported' lists them");
-        } else if (known.guessed() && call.isForPeople()) {
+        } else if (known.guessed()
+                && (call.isForPeople() || call.settings().format() == Format.TABLE)) {
             call.note(RegionRepairs.GUESSED);
         }
     }

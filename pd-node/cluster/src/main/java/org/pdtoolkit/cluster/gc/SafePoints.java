@@ -299,13 +299,18 @@ public final class SafePoints {
 
     /** Returns the GC safe point for a legacy client. Fails during a {@link GcHold}. */
     public CompletableFuture<Long> gcSafePoint(long keyspaceId) {
+        return legacyState(keyspaceId)
+                .thenApply(
+                        current -> {
+                            current.requireNotHeld();
+                            return current.state().gcSafePoint();
+                        });
+    }
+
+    /** Returns the state as the legacy calls see it, also if its safe point is held. */
+    public CompletableFuture<KeyspaceGcState> legacyState(long keyspaceId) {
         GcScope scope = legacyScope(keyspaceId);
-        return store.read(
-                view -> {
-                    KeyspaceGcState current = served(view, scope);
-                    current.requireNotHeld();
-                    return current.state().gcSafePoint();
-                });
+        return store.read(view -> served(view, scope));
     }
 
     /** Like {@link #states}, but with the safe points that legacy v2 calls set under unified GC. */

@@ -31,7 +31,7 @@ final class RegionDiagnosis {
     private final Set<Finding> findings = new LinkedHashSet<>();
     private final boolean lacksQuorum;
     private boolean blocked;
-    private boolean needsChange;
+    private boolean hasWork;
 
     RegionDiagnosis(Scheduling state, Region region) {
         this.state = state;
@@ -78,12 +78,13 @@ final class RegionDiagnosis {
         if (blocked) {
             return RepairState.BLOCKED;
         }
-        // At its limit, the rule checker queues every region with a down peer.
-        if ((needsChange || region.downPeers().isEmpty())
-                && state.patrol().check().firstWithWork(List.of(region)) != null) {
+        if (hasWork) {
             return RepairState.QUEUED;
         }
-        return !region.healthy() || region.peers().stream().anyMatch(this::isAway)
+        return !region.healthy()
+                        || region.peers().stream().anyMatch(this::isAway)
+                        || findings.stream()
+                                .anyMatch(one -> one.source().equals(RepairDiagnosis.SOURCE))
                 ? RepairState.WAITING
                 : RepairState.BLOCKED;
     }
@@ -139,10 +140,10 @@ final class RegionDiagnosis {
                     }
                 };
         List<Operator> next = state.patrol().check().explain(region, skipped);
-        needsChange =
-                !MissingPeer.of(state.cluster(), region).isEmpty()
-                        || !Replicas.fullyReplicated(state.cluster(), region);
-        if (needsChange) {
+        hasWork = state.patrol().check().firstWithWork(List.of(region)) != null;
+        if (hasWork
+                || !MissingPeer.of(state.cluster(), region).isEmpty()
+                || !Replicas.fullyReplicated(state.cluster(), region)) {
             findings.addAll(repair.disabledRepair());
         }
         if (!isRepairing()) {

@@ -3,7 +3,6 @@ package org.pdtoolkit.cluster.store;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Collection;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -121,17 +120,15 @@ public final class StoreDirectory {
                         });
     }
 
-    /**
-     * Returns the ids of the stores that exist without a record. Fails with an {@link ApiException}
-     * while a new leader of a recovered cluster may not have heard from them.
-     */
-    public CompletableFuture<List<Long>> unregisteredIds() {
+    /** Fails with an {@link ApiException} while a store may exist without a record. */
+    public CompletableFuture<Void> requireAllRegistered() {
         return cluster.query(
                 state -> {
-                    if (!state.recovery().unregistered().settled()) {
+                    if (!state.recovery().unregistered().settled()
+                            || !state.recovery().unregistered().ids().isEmpty()) {
                         throw new ApiException(ClusterErrors.STORES_UNSETTLED);
                     }
-                    return state.recovery().unregistered().ids();
+                    return null;
                 });
     }
 

@@ -541,6 +541,10 @@ class ExplanationsTest {
 
         assertEquals(Map.of(), repairs(RepairSurvey.Scope.UNHEALTHY));
         assertEquals(Map.of(RepairState.QUEUED, List.of(100L)), repairs(RepairSurvey.Scope.ALL));
+        set(Setting.REPLICA_SCHEDULE_LIMIT, 0L);
+        assertEquals(Map.of(RepairState.BLOCKED, List.of(100L)), repairs(RepairSurvey.Scope.ALL));
+        heartbeat(3, ROOMY, MINUTE);
+        assertEquals(Map.of(), repairs(RepairSurvey.Scope.ALL));
     }
 
     @Test

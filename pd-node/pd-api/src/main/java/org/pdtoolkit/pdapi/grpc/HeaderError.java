@@ -1,5 +1,7 @@
 package org.pdtoolkit.pdapi.grpc;
 
+import com.google.protobuf.Message;
+import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.ErrorRow;
 import org.pdtoolkit.wire.pdpb.ErrorType;
@@ -12,6 +14,9 @@ import org.pdtoolkit.wire.pdpb.ResponseHeader;
  */
 public final class HeaderError extends RuntimeException {
     private static final long serialVersionUID = 1;
+
+    /** The other fields of the response, or null. */
+    private transient Message body;
 
     private final ErrorType type;
     private final transient ErrorRow row;
@@ -37,5 +42,19 @@ public final class HeaderError extends RuntimeException {
 
     ResponseHeader header(long clusterId) {
         return Headers.failure(clusterId, type, getMessage());
+    }
+
+    /** Returns a refusal whose response also has fields, for a client that ignores the header. */
+    public static HeaderError withBody(ApiException refusal, Message body) {
+        HeaderError error =
+                new HeaderError(refusal.row(), refusal.row().header(), refusal.getMessage());
+        error.body = body;
+        return error;
+    }
+
+    /** Adds the other fields to a response that has only the header. */
+    @SuppressWarnings("unchecked")
+    <A> A complete(A response) {
+        return body == null ? response : (A) body.toBuilder().mergeFrom((Message) response).build();
     }
 }

@@ -129,7 +129,8 @@ public final class UnaryCall<Q extends Message, A> implements ServerCalls.UnaryM
         } else if (failure instanceof HeaderError refused && headerOnly.isPresent()) {
             UnaryResponses.replyWithError(
                     client,
-                    headerOnly.get().apply(refused.header(admission.checks().clusterId())),
+                    refused.complete(
+                            headerOnly.get().apply(refused.header(admission.checks().clusterId()))),
                     refused.row());
         } else if (failure instanceof StatusRuntimeException refused) {
             client.onError(refused);

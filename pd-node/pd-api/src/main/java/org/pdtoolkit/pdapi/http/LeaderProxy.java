@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.net.member.Destination;
@@ -43,6 +46,7 @@ final class LeaderProxy {
 
     private static final long PAUSE_MILLIS = 50;
     private static final long WAIT_MILLIS_MAX = 3_000;
+    private static final long LEADER_CHECK_MILLIS = 250;
     private static final int NOT_LEADER_BYTES_MAX = 200;
 
     /** The routes that change the leader, and so must not wait for themselves. */
@@ -79,6 +83,7 @@ final class LeaderProxy {
     private final String ownName;
     private final long memberId;
     private final Retry retry;
+    private final ScheduledExecutorService timer;
 
     LeaderProxy(
             PdLeadership leadership,
@@ -88,6 +93,7 @@ final class LeaderProxy {
             long memberId,
             ScheduledExecutorService timer) {
         this.memberId = memberId;
+        this.timer = timer;
         this.leadership = leadership;
         this.writes = writes;
         this.client = client;
@@ -166,7 +172,11 @@ final class LeaderProxy {
                         leadership
                                 .leader()
                                 .filter(leader -> !leader.clientUrls().isEmpty())
-                                .map(leader -> send(client.destination(leader), true))
+                                .map(
+                                        leader ->
+                                                untilReplaced(
+                                                        leader.clientUrls(),
+                                                        send(client.destination(leader), true)))
                                 .orElseGet(Retry::again);
                 // This member learns of no further leader, so it acts like a proxy.
                 case FORWARD ->
@@ -176,6 +186,60 @@ final class LeaderProxy {
                                 .orElseGet(() -> done(refusal()));
                 case REFUSE, EVICT -> done(refusal());
             };
+        }
+
+        /** Repeats a read once another member leads, because the old leader may hang. */
+        private CompletionStage<Optional<HttpReply>> untilReplaced(
+                List<String> leader, CompletionStage<Optional<HttpReply>> sent) {
+            if (!isRead()) {
+                return sent;
+            }
+            CompletableFuture<Optional<HttpReply>> first = new CompletableFuture<>();
+            CompletionStage<Optional<HttpReply>> unused =
+                    sent.whenComplete(
+                            (reply, error) -> {
+                                if (error == null) {
+                                    first.complete(reply);
+                                } else {
+                                    first.completeExceptionally(error);
+                                }
+                            });
+            watch(leader, first);
+            return first;
+        }
+
+        private void watch(List<String> leader, CompletableFuture<Optional<HttpReply>> first) {
+            Runnable check =
+                    () -> {
+                        if (first.isDone()) {
+                            return;
+                        }
+                        if (leadership
+                                .leader()
+                                .filter(now -> !now.clientUrls().equals(leader))
+                                .isEmpty()) {
+                            watch(leader, first);
+                            return;
+                        }
+                        CompletionStage<Void> unused =
+                                attempt()
+                                        .thenAccept(
+                                                reply -> {
+                                                    if (reply.isPresent()) {
+                                                        first.complete(reply);
+                                                    } else {
+                                                        watch(leader, first);
+                                                    }
+                                                });
+                    };
+            try {
+                ScheduledFuture<?> next =
+                        timer.schedule(check, LEADER_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                CompletionStage<?> unused =
+                        first.whenComplete((reply, error) -> next.cancel(false));
+            } catch (RejectedExecutionException e) {
+                // The member is stopping, and the first attempt decides.
+            }
         }
 
         private CompletionStage<Optional<HttpReply>> serve() {

@@ -640,8 +640,10 @@ class ClusterCallsTest {
         try {
             PDGrpc.PDBlockingStub tiflash = PDGrpc.newBlockingStub(other);
             assertEquals(
-                    List.of(1L, 2L, 5L),
-                    tiflash.getAllStores(all).getStoresList().stream().map(Store::getId).toList());
+                    Status.Code.UNAVAILABLE,
+                    assertThrows(StatusRuntimeException.class, () -> tiflash.getAllStores(all))
+                            .getStatus()
+                            .getCode());
             cluster.query(
                             state -> {
                                 state.recovery().unregistered().mayHaveLostRecords(true);
@@ -651,7 +653,7 @@ class ClusterCallsTest {
             StatusRuntimeException early =
                     assertThrows(StatusRuntimeException.class, () -> tiflash.getAllStores(all));
             assertEquals(Status.Code.UNAVAILABLE, early.getStatus().getCode());
-            // TiKV does not start if the call fails, and other clients would dial an empty address.
+            // TiKV does not start if the call fails.
             assertEquals(2, pd.getAllStores(all).getStoresCount());
         } finally {
             other.shutdownNow();

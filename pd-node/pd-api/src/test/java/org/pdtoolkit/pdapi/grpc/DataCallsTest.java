@@ -170,14 +170,14 @@ class DataCallsTest {
                                     + " is withheld"),
                     response);
         }
-        // TiFlash would ignore the header, and read a safe point of 0.
+        // TiFlash ignores the header, and must read the stored safe point instead of 0.
         for (String response :
                 List.of(
                         port.callAsTiflash(PDGrpc.getGetGCSafePointMethod(), ""),
                         port.callAsTiflash(
                                 PDGrpc.getGetGCSafePointV2Method(), "keyspace_id: 4294967295"),
                         port.callAsTiflash(PDGrpc.getGetGCStateMethod(), ""))) {
-            assertTrue(response.startsWith("UNKNOWN the GC safe point is withheld"), response);
+            assertTrue(response.matches("header \\{ .*withheld.*safe_point: 100.*"), response);
         }
 
         String tidb =

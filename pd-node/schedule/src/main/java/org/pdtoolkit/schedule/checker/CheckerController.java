@@ -57,6 +57,9 @@ public final class CheckerController {
     private int fitCount;
     private boolean explaining;
 
+    /** Whether the limit and the pauses of repairs are ignored, to see what they hold back. */
+    private boolean surveying;
+
     /**
      * @param running returns the number of running operators of a kind
      * @param pendingMib returns the region size in MiB that running operators will add to a store;
@@ -141,18 +144,32 @@ public final class CheckerController {
 
     /**
      * Returns the first of the regions that has a repair, a split or a move to a better location
-     * ahead, also if a limit delays it. Returns null if there is none. Starts no operator.
+     * ahead, also if a limit or a pause delays it. Returns null if there is none. Starts no
+     * operator.
      */
     public Region firstWithWork(List<Region> regions) {
         fitCache.refresh();
-        return cluster.withProvisionalIds(
-                () -> regions.stream().filter(this::hasWork).findFirst().orElse(null));
+        surveying = true;
+        try {
+            return cluster.withProvisionalIds(
+                    () -> regions.stream().filter(this::hasWork).findFirst().orElse(null));
+        } finally {
+            surveying = false;
+        }
     }
 
+    /** A wait for a store that is away may last long, and may end without a move. */
     private boolean hasWork(Region region) {
         int requests = pending.requests();
-        return !check(region, DiagnosisListener.SILENT, false).isEmpty()
-                || pending.requests() != requests;
+        boolean[] throttled = {false};
+        DiagnosisListener trail =
+                (checker, reason, regionId, storeId) ->
+                        throttled[0] |=
+                                reason.temporary()
+                                        && reason != Reason.STORE_DISCONNECTED
+                                        && reason != Reason.STORE_MAINTENANCE;
+        return !check(region, trail, false).isEmpty()
+                || (throttled[0] && pending.requests() != requests);
     }
 
     /**
@@ -305,7 +322,8 @@ public final class CheckerController {
     }
 
     private boolean isPaused(Checker checker, Region region, DiagnosisListener trail) {
-        boolean paused = !pauses.isEmpty() && isPaused(checker);
+        boolean paused =
+                !pauses.isEmpty() && isPaused(checker) && (!surveying || checker == Checker.SPLIT);
         if (paused) {
             recordSkip(checker.text() + "-checker", Reason.CHECKER_PAUSED, region, trail);
         }
@@ -359,7 +377,7 @@ public final class CheckerController {
 
     /** Returns whether as many repairs run as {@code replica-schedule-limit} allows. */
     boolean atReplicaLimit() {
-        return atLimit(OperatorKind.REPLICA, Setting.REPLICA_SCHEDULE_LIMIT);
+        return !surveying && atLimit(OperatorKind.REPLICA, Setting.REPLICA_SCHEDULE_LIMIT);
     }
 
     RepairQueue queue() {

@@ -180,6 +180,11 @@ public final class RegionIndex extends Regions {
         return withKnownSize(bucketsEnabled ? withKnownBuckets(report) : report);
     }
 
+    /** Like {@link #complete}, for a region of the sync. An unknown size stays 0, as in PD. */
+    Region completeSynced(Region synced) {
+        return synced.sizeMib() == 0 && get(synced.id()) == null ? synced : complete(synced);
+    }
+
     private Region withKnownBuckets(Region report) {
         Region known = get(report.id());
         if (known == null || !known.sameKeys(report)) {

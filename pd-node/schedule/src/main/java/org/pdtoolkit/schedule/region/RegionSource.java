@@ -56,6 +56,6 @@ public enum RegionSource {
                 || index.newerThan(region) != null) {
             return null;
         }
-        return this == STORED ? region : index.complete(region);
+        return this == STORED ? region : index.completeSynced(region);
     }
 }

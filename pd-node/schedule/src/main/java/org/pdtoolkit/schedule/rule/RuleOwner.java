@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
  * @param remedy how to change the rule, as an imperative clause
  */
 public record RuleOwner(String subject, String remedy) {
+    public static final String OPERATOR_GROUP = "tidb-operator";
+
     private static final Pattern POLICY = Pattern.compile("TiDB_DDL_(\\d{1,19})");
     private static final Pattern TIFLASH =
             Pattern.compile("(?:keyspace-\\d+-)?table-(\\d{1,19})-r");
@@ -45,7 +47,7 @@ public record RuleOwner(String subject, String remedy) {
         if (groupId.equals("tiflash") || groupId.startsWith("TiDB_")) {
             return Optional.of("TiDB");
         }
-        return groupId.equals("tidb-operator") ? Optional.of("TiDB Operator") : Optional.empty();
+        return groupId.equals(OPERATOR_GROUP) ? Optional.of("TiDB Operator") : Optional.empty();
     }
 
     /** Returns whether BR added a rule for the duration of an online restore. */

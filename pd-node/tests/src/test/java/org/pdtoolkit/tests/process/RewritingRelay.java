@@ -18,6 +18,7 @@ final class RewritingRelay implements AutoCloseable {
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final HttpServer server = HttpServer.create(Ports.address(), 0);
     private final String member;
+    private volatile RewritingRelay other = this;
     private volatile List<String> hidden = List.of();
     private volatile Map<String, UnaryOperator<String>> rewrites = Map.of();
 
@@ -46,6 +47,11 @@ final class RewritingRelay implements AutoCloseable {
         rewrites = Map.of("/pd/api/v1/" + route, body);
     }
 
+    /** Makes the responses name the relay of another member too. */
+    void pairWith(RewritingRelay relay) {
+        other = relay;
+    }
+
     void reset() {
         hidden = List.of();
         rewrites = Map.of();
@@ -64,7 +70,7 @@ final class RewritingRelay implements AutoCloseable {
                                             ? path + "-hidden"
                                             : request));
             // pdctl also calls the client URLs that the responses name.
-            String text = response.body().replace(member, url());
+            String text = response.body().replace(member, url()).replace(other.member, other.url());
             byte[] body =
                     rewrites.getOrDefault(path, UnaryOperator.identity())
                             .apply(text)

@@ -56,7 +56,7 @@ final class VerdictTrial implements AutoCloseable {
     private final HostedCluster cluster;
     private final VerdictChecks checks = new VerdictChecks(this::read, this::truth);
     private StoreSimulator stores;
-    private RewritingRelay relay;
+    private final List<RewritingRelay> relays = new ArrayList<>();
     private int voters = 3;
     private long banned;
     private long leaving;
@@ -95,8 +95,13 @@ final class VerdictTrial implements AutoCloseable {
 
     /** Lets verdicts read responses that a bug of the server or of pdctl has changed. */
     void plant(String route, String regex, String replacement) throws IOException {
-        relay = new RewritingRelay(cluster.clientUrls().get(0));
-        relay.rewrite(route, body -> body.replaceAll(regex, replacement));
+        for (String url : cluster.clientUrls()) {
+            relays.add(new RewritingRelay(url));
+        }
+        for (int i = 0; i < 2; i++) {
+            relays.get(i).pairWith(relays.get(1 - i));
+            relays.get(i).rewrite(route, body -> body.replaceAll(regex, replacement));
+        }
     }
 
     void suffer(Incident incident) throws IOException {
@@ -214,6 +219,14 @@ final class VerdictTrial implements AutoCloseable {
         checks.run(calm, round++);
         String next = cluster.awaitLeader(Await.LIMIT).equals("pd1") ? "pd2" : "pd1";
         cluster.transferLeader(next, Await.LIMIT);
+        Await.until(
+                "the regions' heartbeats",
+                () -> {
+                    checks.run(calm, round++);
+                    return !calm
+                            || get("regions/repairs?examine=none")
+                                    .matches("(?s).*\"unreported\": ?0.*");
+                });
         for (int i = 0; i < ROUNDS; i++) {
             checks.run(calm, round++);
         }
@@ -247,17 +260,15 @@ final class VerdictTrial implements AutoCloseable {
     }
 
     private Pdctl.Output read(String line) {
-        return relay == null || line.startsWith("--dry-run")
+        return relays.isEmpty() || line.startsWith("--dry-run")
                 ? run(line)
-                : Pdctl.inProcess(Map.of("PD_ADDR", relay.url()), line);
+                : Pdctl.inProcess(Map.of("PD_ADDR", relays.get(0).url()), line);
     }
 
     @Override
     public void close() {
         try (cluster) {
-            if (relay != null) {
-                relay.close();
-            }
+            relays.forEach(RewritingRelay::close);
             if (stores != null) {
                 stores.close();
             }

@@ -29,6 +29,7 @@ import org.pdtoolkit.schedule.outage.StoreHealth;
 import org.pdtoolkit.schedule.outage.ToleranceCheck;
 import org.pdtoolkit.schedule.region.RegionRun;
 import org.pdtoolkit.schedule.store.StoreAssessment;
+import org.pdtoolkit.schedule.store.StoreKind;
 
 /**
  * Finds out whether stores may stop, and which failures the cluster survives.
@@ -157,8 +158,7 @@ public final class Outages {
                             "'pdctl store' lists the stores");
                 }
             }
-            if (verdict.affected() > 0
-                    && !verdict.has(Cause.LAST_TIFLASH_REPLICA)
+            if (!verdict.has(Cause.LAST_TIFLASH_REPLICA)
                     && !List.of(accepted).contains(Cause.LAST_TIFLASH_REPLICA)) {
                 verdict = checkTiflash(verdict);
             }
@@ -180,10 +180,15 @@ public final class Outages {
         Map<Long, StoreStatus> all =
                 firstStores == null ? StoreStatus.readAll(client) : firstStores.stores();
         List<StoreStatus> others = new ArrayList<>(all.values());
-        others.removeIf(store -> !store.info().kind().holdsTiflashReplicas());
-        if (!others.removeIf(store -> verdict.stores().contains(store.id()))) {
-            return verdict;
-        }
+        Set<String> engines = new HashSet<>();
+        others.removeIf(store -> store.info().kind() == StoreKind.TIKV);
+        others.stream()
+                .filter(store -> verdict.stores().contains(store.id()))
+                .forEach(store -> engines.add(store.info().kind().engine()));
+        others.removeIf(
+                store ->
+                        verdict.stores().contains(store.id())
+                                || !engines.contains(store.info().kind().engine()));
         others.removeIf(store -> store.isSilent() || store.isTombstone());
         List<TiflashStatus> statuses =
                 ParallelReads.map(others, store -> TiflashStatus.read(client.connection(), store));
@@ -196,6 +201,9 @@ public final class Outages {
                 warned =
                         warned.withWarning(
                                 status.problem() + "; it counts, as it started long ago");
+            } else if (!status.problem().isEmpty()
+                    && others.get(i).info().kind() == StoreKind.TIFLASH_COMPUTE) {
+                warned = warned.withWarning(status.problem());
             } else if (!status.problem().isEmpty()) {
                 starting.put(others.get(i).id(), status.problem());
             }

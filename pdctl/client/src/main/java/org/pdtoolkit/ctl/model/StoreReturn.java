@@ -21,6 +21,7 @@ public final class StoreReturn {
     private final Map<Long, Long> previousStarts;
     private final Map<Long, Sighting> firstSeen = new HashMap<>();
     private boolean acceptsUnknown;
+    private boolean cannotTell;
 
     /**
      * Creates the condition.
@@ -82,6 +83,12 @@ public final class StoreReturn {
             return store.isBusy() ? store.name() + " is busy applying logs" : "";
         }
         TiflashStatus status = TiflashStatus.read(client.connection(), store);
+        cannotTell = !status.known();
         return status.known() || !acceptsUnknown ? status.problem() : "";
+    }
+
+    /** Returns whether the last TiFlash status that was asked for could not be read. */
+    public boolean cannotTell() {
+        return cannotTell;
     }
 }

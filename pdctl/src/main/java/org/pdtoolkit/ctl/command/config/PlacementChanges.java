@@ -157,6 +157,9 @@ final class PlacementChanges {
         } else if (first != null) {
             String message = "group " + id + " appears twice, first in line " + first.line();
             file.mistake(entry, message, "merge the two");
+        } else if (id.equals(RuleOwner.OPERATOR_GROUP)) {
+            // Releases before 0.10.0 exported this group.
+            plan.note("the rule group " + id + " is ignored, because TiDB Operator owns it");
         } else if (RuleOwner.programOf(id).isPresent()) {
             file.mistake(
                     entry,

@@ -75,7 +75,7 @@ final class ClusterCollector {
                     API + "config/placement-rule",
                     API + "config/region-label/rules",
                     API + "operators/records",
-API + "regions/repairs?examine=none",
+                    API + "regions/repairs?examine=none",
                     API + "replication_mode/status",
                     "/resource-manager/api/v1/config/groups");
 

@@ -2,8 +2,11 @@ package org.pdtoolkit.ctl.command.doctor;
 
 import java.util.List;
 import org.pdtoolkit.ctl.cli.CheckReport;
+import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterConfig;
 import org.pdtoolkit.ctl.model.Fields;
+import org.pdtoolkit.ctl.model.RegionLists;
+import org.pdtoolkit.ctl.model.RegionRepairs;
 import org.pdtoolkit.ctl.model.RegionScan;
 import org.pdtoolkit.ctl.model.RuleJson;
 import org.pdtoolkit.ctl.model.StoreLiveness;
@@ -24,10 +27,7 @@ final class TiflashChecks {
                         .filter(id -> stores.get(id).info().kind().holdsTiflashReplicas())
                         .toList();
         List<Long> dead = all.stream().filter(stores::dead).toList();
-        if (!all.isEmpty() && dead.isEmpty()) {
-            report.ok(CHECK, "no TiFlash store is down");
-            return;
-        }
+
         String path = "config/rules" + (cluster.connection().isOffline() ? "" : "/group/tiflash");
         boolean ruled = ClusterConfig.placementRulesEnabled(cluster.replication());
         List<Rule> rules =
@@ -43,7 +43,36 @@ final class TiflashChecks {
                             + Words.first(losses.tables(), NAMED_MAX)
                             + "; queries that need TiFlash fail",
                     "start or add a TiFlash store, or run ALTER TABLE ... SET TIFLASH REPLICA 0");
-        } else if (!all.isEmpty()) {
+            return;
+        }
+        if (all.isEmpty()) {
+            return;
+        }
+        RegionLists lists = new RegionLists(cluster.client(), false);
+        for (String check :
+                rules.isEmpty() ? List.<String>of() : List.of("miss-peer", "down-peer")) {
+            lists.read(
+                    PdClient.API + "regions/check/" + check,
+                    region -> {
+                        losses.add(region);
+                        return false;
+                    },
+                    listed -> {});
+        }
+        RegionRepairs known = RegionRepairs.read(cluster.client(), "none");
+        if (!losses.tables().isEmpty()) {
+            report.warning(
+                    CHECK,
+                    "rows have no working TiFlash replica in table "
+                            + Words.first(losses.tables(), NAMED_MAX),
+                    "unless the replica is just being added, follow the step of the"
+                            + " check replicas");
+        } else if (known.unreported() > 0) {
+            report.warning(
+                    CHECK,
+                    "not checked: " + known.unreportedText(),
+                    "run doctor again in a minute");
+        } else {
             report.ok(CHECK, "no table has lost all its TiFlash replicas");
         }
     }

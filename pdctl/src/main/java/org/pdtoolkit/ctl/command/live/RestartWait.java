@@ -17,13 +17,16 @@ import org.pdtoolkit.ctl.model.UnregisteredStores;
 /** {@code wait restart}: waits until a store has a new start time and has caught up. */
 final class RestartWait {
     private static final String PREVIOUS = "--previous-start";
+    private static final String ANY_TIFLASH = "--allow-tiflash-outage";
     private static final String EXAMPLE = "pdctl wait restart 3 --previous-start 1767225600";
 
     private final long store;
+    private final boolean acceptsUnknown;
     private Long previousStart;
     private StoreReturn condition;
 
-    private RestartWait(long store, Long previousStart) {
+    private RestartWait(long store, Long previousStart, boolean acceptsUnknown) {
+        this.acceptsUnknown = acceptsUnknown;
         this.store = store;
         this.previousStart = previousStart;
     }
@@ -40,6 +43,7 @@ final class RestartWait {
                         "SECONDS",
                         "the store's start_timestamp before the restart",
                         CompletionSource.NOW)
+                .flag(ANY_TIFLASH, "count a TiFlash as back if its status cannot be read")
                 .about(
                         "The store must have another start time than before, and then send a"
                                 + " heartbeat. The earlier start time is by default the one"
@@ -56,10 +60,19 @@ final class RestartWait {
                     "invalid " + PREVIOUS + " '" + previous + "': expected Unix seconds",
                     "read it before the restart: pdctl store 3 --jq .store.start_timestamp");
         }
-        RestartWait wait = new RestartWait(id, previous == null ? null : Long.valueOf(previous));
+        RestartWait wait =
+                new RestartWait(
+                        id,
+                        previous == null ? null : Long.valueOf(previous),
+                        call.flag(ANY_TIFLASH));
         try {
             WaitCommand.await(call, wait::missing);
         } catch (CtlException e) {
+            if (e.exit() == ExitCode.UNKNOWN_OUTCOME
+                    && wait.condition != null
+                    && wait.condition.cannotTell()) {
+                throw e.withHint("open TiFlash's status port to this host, or pass " + ANY_TIFLASH);
+            }
             throw e.exit() == ExitCode.UNKNOWN_OUTCOME && previous == null
                     ? e.withHint(
                             "check the store's log; if it restarted before"
@@ -93,7 +106,11 @@ final class RestartWait {
             }
             condition =
                     new StoreReturn(
-                            client, maintenance, List.of(store), Map.of(store, previousStart));
+                                    client,
+                                    maintenance,
+                                    List.of(store),
+                                    Map.of(store, previousStart))
+                            .acceptingUnknownTiflash(acceptsUnknown);
         }
         return condition.missing();
     }

@@ -20,6 +20,7 @@ import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.RegionRepairs;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
+import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.UnregisteredStores;
 import org.pdtoolkit.ctl.text.Times;
@@ -103,7 +104,10 @@ final class SchedulingWaits {
         String state = store.state();
         if (state.equals(wanted)) {
             // A new PD leader calls a store Up before it has heard from it.
-            return state.equals("Up") && !store.hasStatistics()
+            return state.equals("Up")
+                            && !store.hasStatistics()
+                            && StoreLiveness.read(client).states().get(store.id())
+                                    != StoreLiveness.State.LIVE
                     ? "store " + id + " has sent no heartbeat to this PD leader yet"
                     : "";
         }

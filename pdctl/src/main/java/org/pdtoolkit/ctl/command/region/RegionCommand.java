@@ -400,6 +400,8 @@ public final class RegionCommand {
             }
             if (call.isForPeople() || call.settings().format() == Format.TABLE) {
                 HealthNotes.afterChecks(call, Set.of(problem), false);
+            } else {
+                HealthNotes.afterRawCheck(call);
             }
         }
     }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -206,8 +207,10 @@ final class RollingRestart {
         item.put("store_id", StoreStatus.json(store.id()));
         item.put("address", store.address());
         item.put("result", result);
-        // A further field would change the default columns of CSV and TSV, which are stable.
-        if (call.settings().format() != Format.CSV && call.settings().format() != Format.TSV) {
+        // A further field would change the default columns of CSV and TSV.
+        if (call.flag(GlobalOptions.COLUMNS)
+                || (call.settings().format() != Format.CSV
+                        && call.settings().format() != Format.TSV)) {
             item.put("engine", store.info().kind().engine());
         }
         results.add(item);

@@ -1,6 +1,6 @@
 package org.pdtoolkit.pdapi.grpc.gc;
 
-import io.grpc.Status;
+import com.google.protobuf.Message;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.bytes.Bytes;
@@ -13,6 +13,7 @@ import org.pdtoolkit.cluster.gc.GcState;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.pdapi.grpc.Access;
 import org.pdtoolkit.pdapi.grpc.ErrorStyle;
+import org.pdtoolkit.pdapi.grpc.HeaderError;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
 import org.pdtoolkit.wire.pdpb.AdvanceGCSafePointRequest;
@@ -57,11 +58,7 @@ public final class GcCalls implements PdCalls {
     public void addTo(PdCallTable table) {
         ErrorStyle form = ErrorStyle.header(ErrorType.UNKNOWN);
         Access access = Access.BOOTSTRAPPED;
-        table.unaryByClient(
-                        PDGrpc.getGetGCStateMethod(),
-                        access,
-                        form.of(this::state),
-                        ErrorStyle.status(Status.Code.UNKNOWN).of(this::state))
+        table.unaryAsync(PDGrpc.getGetGCStateMethod(), access, form.of(this::state))
                 .unaryAsync(
                         PDGrpc.getGetAllKeyspacesGCStatesMethod(), access, form.of(this::states))
                 .unaryAsync(
@@ -96,9 +93,6 @@ public final class GcCalls implements PdCalls {
                         barriers || global)
                 .thenApply(
                         scoped -> {
-                            if (isStore(request.getHeader())) {
-                                scoped.requireNotHeld();
-                            }
                             GetGCStateResponse.Builder response =
                                     GetGCStateResponse.newBuilder()
                                             .setGcState(message(scoped, barriers));
@@ -107,7 +101,9 @@ public final class GcCalls implements PdCalls {
                                         GlobalGCBarriersInfo.newBuilder()
                                                 .addAllBarriers(globalBarriers(scoped.state())));
                             }
-                            return response.build();
+                            return isStore(request.getHeader())
+                                    ? unlessHeld(scoped, response.build())
+                                    : response.build();
                         });
     }
 
@@ -132,6 +128,18 @@ public final class GcCalls implements PdCalls {
                             }
                             return response.build();
                         });
+    }
+
+    /**
+     * Returns the response, or refuses in its header if the safe point is held. TiKV reads that
+     * header. TiFlash ignores it, and fails its queries on a gRPC status, so the refusal keeps the
+     * stored value, which is a lower bound.
+     */
+    static <A extends Message> A unlessHeld(SafePoints.KeyspaceGcState scoped, A response) {
+        if (scoped.hold().isPresent()) {
+            throw HeaderError.withBody(scoped.hold().get().refusal(), response);
+        }
+        return response;
     }
 
     /**

@@ -63,25 +63,18 @@ public final class LegacyGcCalls implements PdCalls {
 
     @Override
     public void addTo(PdCallTable table) {
-        ErrorStyle status = ErrorStyle.status(Status.Code.UNKNOWN);
-        ErrorStyle form = status.exceptInHeader(DataErrors.GC_SAFE_POINT_HELD);
+        ErrorStyle form =
+                ErrorStyle.status(Status.Code.UNKNOWN)
+                        .exceptInHeader(DataErrors.GC_SAFE_POINT_HELD);
         Access access = Access.BOOTSTRAPPED;
         table
-                .unaryByClient(
-                        PDGrpc.getGetGCSafePointMethod(),
-                        access,
-                        form.of(this::get),
-                        status.of(this::get))
+                .unaryAsync(PDGrpc.getGetGCSafePointMethod(), access, form.of(this::get))
                 .unaryAsync(PDGrpc.getUpdateGCSafePointMethod(), access, form.of(this::update))
                 .unaryAsync(
                         PDGrpc.getUpdateServiceGCSafePointMethod(),
                         access,
                         form.of(this::updateService))
-                .unaryByClient(
-                        PDGrpc.getGetGCSafePointV2Method(),
-                        access,
-                        form.of(this::getV2),
-                        status.of(this::getV2))
+                .unaryAsync(PDGrpc.getGetGCSafePointV2Method(), access, form.of(this::getV2))
                 .unaryAsync(PDGrpc.getUpdateGCSafePointV2Method(), access, form.of(this::updateV2))
                 .unaryAsync(
                         PDGrpc.getUpdateServiceSafePointV2Method(),
@@ -95,8 +88,14 @@ public final class LegacyGcCalls implements PdCalls {
 
     private CompletionStage<GetGCSafePointResponse> get(GetGCSafePointRequest request) {
         return safePoints
-                .gcSafePoint(GcScope.NO_KEYSPACE)
-                .thenApply(ts -> GetGCSafePointResponse.newBuilder().setSafePoint(ts).build());
+                .legacyState(GcScope.NO_KEYSPACE)
+                .thenApply(
+                        scoped ->
+                                GcCalls.unlessHeld(
+                                        scoped,
+                                        GetGCSafePointResponse.newBuilder()
+                                                .setSafePoint(scoped.state().gcSafePoint())
+                                                .build()));
     }
 
     private CompletionStage<UpdateGCSafePointResponse> update(UpdateGCSafePointRequest request) {
@@ -146,8 +145,14 @@ public final class LegacyGcCalls implements PdCalls {
 
     private CompletionStage<GetGCSafePointV2Response> getV2(GetGCSafePointV2Request request) {
         return safePoints
-                .gcSafePoint(Integer.toUnsignedLong(request.getKeyspaceId()))
-                .thenApply(ts -> GetGCSafePointV2Response.newBuilder().setSafePoint(ts).build());
+                .legacyState(Integer.toUnsignedLong(request.getKeyspaceId()))
+                .thenApply(
+                        scoped ->
+                                GcCalls.unlessHeld(
+                                        scoped,
+                                        GetGCSafePointV2Response.newBuilder()
+                                                .setSafePoint(scoped.state().gcSafePoint())
+                                                .build()));
     }
 
     private CompletionStage<UpdateGCSafePointV2Response> updateV2(

@@ -1,8 +1,6 @@
 package org.pdtoolkit.pdapi.grpc.store;
 
 import io.grpc.Status;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
@@ -125,20 +123,11 @@ public final class StoreCalls implements PdCalls {
     }
 
     /**
-     * Also lists the unregistered stores, by their ids alone. TiFlash deletes the data in S3 of a
-     * write node that the list omits.
+     * Fails while a store may be unregistered. TiFlash deletes the data in S3 of a write node that
+     * the list omits.
      */
     private CompletionStage<GetAllStoresResponse> allStoresForTiflash(GetAllStoresRequest request) {
-        return stores.unregisteredIds()
-                .thenApply(
-                        ids -> {
-                            GetAllStoresResponse.Builder response = allStores(request).toBuilder();
-                            Set<Long> missing = new LinkedHashSet<>(ids);
-                            response.getStoresList()
-                                    .forEach(store -> missing.remove(store.getId()));
-                            missing.forEach(id -> response.addStoresBuilder().setId(id));
-                            return response.build();
-                        });
+        return stores.requireAllRegistered().thenApply(done -> allStores(request));
     }
 
     private CompletionStage<PutStoreResponse> putStore(PutStoreRequest request) {
