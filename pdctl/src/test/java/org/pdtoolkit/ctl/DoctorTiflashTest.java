@@ -66,4 +66,21 @@ class DoctorTiflashTest extends DoctorFixture {
         assertTrue(out.contains(text), out);
         assertEquals(deletes, out.contains("store delete"), out);
     }
+
+    @ParameterizedTest
+    @CsvSource({"miss-peer", "down-peer"})
+    void rowsWithoutAWorkingReplicaAreNamedAlthoughAllStoresRun(String list) {
+        mixedStores("Up Up Up Up Up");
+        responses.put("config/replicate", "{'max-replicas':3,'enable-placement-rules':'true'}");
+        responses.put(
+                "config/rules/group/tiflash",
+                "[{'group_id':'tiflash','id':'table-45-r','role':'learner','count':1}]");
+        responses.put(
+                "regions/check/" + list,
+                "{'count':1,'regions':[{'id':9,'peers':[{'id':1,'store_id':1}]}]}");
+
+        String out = doctor("-o", "tsv").out();
+
+        assertTrue(out.contains("tiflash\twarning\trows have no working TiFlash replica"), out);
+    }
 }

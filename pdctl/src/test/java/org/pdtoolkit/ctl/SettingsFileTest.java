@@ -177,6 +177,14 @@ class SettingsFileTest {
         assertTrue(cli.err().contains("evict-leader-scheduler"), cli.err());
     }
 
+    @Test
+    void theOperatorsGroupInAnOlderExportIsIgnored() throws IOException {
+        Cli cli = run("diff", "rule-groups:\n- group_id: tidb-operator\n");
+
+        assertEquals(0, cli.exit(), cli.err());
+        assertTrue(cli.err().contains("tidb-operator is ignored"), cli.err());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"diff -o raw", "diff -o json", "apply --dry-run"})
     void aPasswordOfTheClusterOrTheFileIsNotShown(String command) throws IOException {

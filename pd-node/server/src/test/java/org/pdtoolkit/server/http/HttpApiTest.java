@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,7 @@ import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.Voting;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.Ports;
 
 /**
  * Tests what the responses recorded from PD do not cover: routing without a leader, etcd's
@@ -299,6 +302,30 @@ class HttpApiTest {
         RawHttp.Response answer = get("pd2", "/pd/api/v1/members");
         assertEquals(500, answer.status());
         assertEquals("[PD:apiutil:ErrRedirect]redirect failed\n", answer.body());
+    }
+
+    @Test
+    void aForwardedReadFollowsTheSuccessorOfAHungLeader() throws Exception {
+        try (ServerSocket hung = new ServerSocket()) {
+            hung.bind(Ports.address());
+            cluster.placement("pd2").leader =
+                    Optional.of(
+                            new Member(
+                                    5,
+                                    "hung",
+                                    List.of(),
+                                    List.of("http://127.0.0.1:" + hung.getLocalPort()),
+                                    false));
+            FutureTask<RawHttp.Response> read =
+                    new FutureTask<>(() -> get("pd2", "/pd/api/v1/members"));
+            new Thread(read).start();
+            try (Socket unanswered = hung.accept()) {
+                cluster.lead("pd1");
+
+                assertEquals(200, read.get(Await.SECONDS, TimeUnit.SECONDS).status());
+                assertTrue(unanswered.isConnected());
+            }
+        }
     }
 
     @Test
