@@ -179,7 +179,7 @@ final class RegionWiring implements Wiring {
                         new KeyspaceDirectory(scheduling::records),
                         readPool),
                 new RegionQueryEndpoints(this::knowsAllRegions, statistics, readPool),
-                new RegionCheckEndpoints(bootstrap, statistics, readPool),
+                new RegionCheckEndpoints(bootstrap, scheduling, statistics, readPool),
                 new OutageEndpoints(bootstrap, scheduling, readPool),
                 new RegionStatsEndpoints(bootstrap, scheduling, statistics, readPool),
                 new RegionSchedulingEndpoints(

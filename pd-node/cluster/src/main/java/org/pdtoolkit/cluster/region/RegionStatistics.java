@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.operator.RepairSurvey;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
@@ -121,10 +120,6 @@ public final class RegionStatistics {
         return filter.checks().isEmpty()
                 ? CompletableFuture.completedFuture(RegionQuery.of(cluster.regions(), filter))
                 : cluster.query(state -> RegionQuery.of(state.cluster(), filter, reportsAreDue));
-    }
-
-    public RepairSurvey repairs() {
-        return new RepairSurvey(cluster);
     }
 
     /** Checks the regions of a span, in tasks between which heartbeats are handled. */

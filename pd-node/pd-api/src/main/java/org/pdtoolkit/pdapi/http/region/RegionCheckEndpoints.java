@@ -19,6 +19,7 @@ import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.placement.PdCluster;
+import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.cluster.RegionStateCounts.Condition;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.wire.ApiException;
@@ -30,6 +31,7 @@ import org.pdtoolkit.wire.RequestErrors;
  */
 public final class RegionCheckEndpoints implements HttpEndpoints {
     private final PdCluster bootstrap;
+    private final PdScheduling cluster;
     private final RegionStatistics statistics;
     private final BackgroundPool readers;
 
@@ -39,8 +41,12 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
      * @param readers the thread pool on which full region scans run
      */
     public RegionCheckEndpoints(
-            PdCluster bootstrap, RegionStatistics statistics, BackgroundPool readers) {
+            PdCluster bootstrap,
+            PdScheduling cluster,
+            RegionStatistics statistics,
+            BackgroundPool readers) {
         this.bootstrap = bootstrap;
+        this.cluster = cluster;
         this.statistics = statistics;
         this.readers = readers;
     }
@@ -72,8 +78,7 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
                                     word,
                                     "none, unhealthy or all");
                 };
-        return statistics
-                .repairs()
+        return new RepairSurvey(cluster)
                 .run(scope, readers::submit)
                 .thenApply(RegionCheckEndpoints::reply);
     }
