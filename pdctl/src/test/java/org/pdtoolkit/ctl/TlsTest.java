@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.Key;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.Arrays;
@@ -136,6 +137,27 @@ class TlsTest {
         System.arraycopy(new String[] {"health", "-u", pd.url()}, 0, words, 0, 3);
         System.arraycopy(flags, 0, words, 3, flags.length);
         return Cli.run(words);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Ed25519", "Ed448", "RSASSA-PSS"})
+    void aKeyOfAnotherTypeMatchesOnlyItsCertificate(String type) throws Exception {
+        KeyStore store = selfSigned(type, "-keyalg", type);
+        writePem("typed.crt", "CERTIFICATE", store.getCertificate(type).getEncoded());
+        writeKey("typed.key", "PRIVATE KEY", store.getKey(type, PASSWORD).getEncoded());
+        writeKey(
+                "stranger.key",
+                "PRIVATE KEY",
+                KeyPairGenerator.getInstance(type).generateKeyPair().getPrivate().getEncoded());
+        try (PdServer pd = PdServer.startTls(serverContext, false)) {
+            String trust = "--cacert=" + file("server.crt");
+            String certificate = "--cert=" + file("typed.crt");
+
+            Cli own = health(pd, trust, certificate, "--key=" + file("typed.key"));
+            assertEquals(0, own.exit(), own.err());
+            Cli other = health(pd, trust, certificate, "--key=" + file("stranger.key"));
+            assertTrue(other.err().contains("does not match the certificate"), other.err());
+        }
     }
 
     @Test

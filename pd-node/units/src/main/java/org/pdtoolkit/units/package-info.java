@@ -4,7 +4,8 @@
  * org.pdtoolkit.units.PdRelease} parses PD's versions, and lists how its releases differ. {@link
  * org.pdtoolkit.units.NodeDefaults} has the defaults in which pd-node differs from them. {@link
  * org.pdtoolkit.units.DnsNames} compares host names as Go does, and {@link
- * org.pdtoolkit.units.CertificateChains} follows a certificate to its CA.
+ * org.pdtoolkit.units.CertificateChains} follows a certificate to its CA. {@link
+ * org.pdtoolkit.units.PrivateKeys} parses a key and matches it with its certificate.
  *
  * <p>The package depends only on the JDK, so every module of pd-node may use it.
  */

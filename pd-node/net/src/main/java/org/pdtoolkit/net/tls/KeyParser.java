@@ -8,18 +8,16 @@ import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
-import java.util.List;
 import org.pdtoolkit.net.tls.PemFile.Block;
+import org.pdtoolkit.units.PrivateKeys;
 
 /**
  * Parses the key formats that OpenSSL writes. The JDK reads only PKCS #8, so PKCS #1 and SEC 1 keys
  * are wrapped in it first.
  */
 final class KeyParser {
-    private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "DSA");
 
     /** The PKCS #8 header for RSA: version 0 and the algorithm rsaEncryption without parameters. */
     private static final byte[] RSA_HEAD =
@@ -50,14 +48,15 @@ final class KeyParser {
             try {
                 switch (block.type()) {
                     case "PRIVATE KEY" -> {
-                        return fromPkcs8(block.der());
+                        return PrivateKeys.fromPkcs8(block.der());
                     }
                     case "RSA PRIVATE KEY" -> {
-                        return fromPkcs8(der(SEQUENCE, RSA_HEAD, der(OCTETS, block.der())));
+                        return PrivateKeys.fromPkcs8(
+                                der(SEQUENCE, RSA_HEAD, der(OCTETS, block.der())));
                     }
                     case "EC PARAMETERS" -> curve = block.der();
                     case "EC PRIVATE KEY" -> {
-                        return fromPkcs8(wrapEc(block.der(), curve));
+                        return PrivateKeys.fromPkcs8(wrapEc(block.der(), curve));
                     }
                     default -> {
                         // Skip certificates and other blocks.
@@ -77,7 +76,7 @@ final class KeyParser {
     static PublicKey publicKey(PemFile file) {
         for (Block block : file.blocks()) {
             if (block.type().equals("PUBLIC KEY")) {
-                for (String algorithm : ALGORITHMS) {
+                for (String algorithm : PrivateKeys.ALGORITHMS) {
                     try {
                         return KeyFactory.getInstance(algorithm)
                                 .generatePublic(new X509EncodedKeySpec(block.der()));
@@ -94,21 +93,6 @@ final class KeyParser {
             throw new TlsFileException(file.name() + " contains no public key or certificate");
         }
         return file.certificates().get(0).getPublicKey();
-    }
-
-    private static PrivateKey fromPkcs8(byte[] der) throws GeneralSecurityException {
-        GeneralSecurityException reason =
-                new InvalidKeySpecException("not an RSA, EC, EdDSA or DSA key");
-        for (String algorithm : ALGORITHMS) {
-            try {
-                return KeyFactory.getInstance(algorithm)
-                        .generatePrivate(new PKCS8EncodedKeySpec(der));
-            } catch (InvalidKeySpecException e) {
-                // The key is of another type; try the next algorithm.
-                reason.addSuppressed(e);
-            }
-        }
-        throw reason;
     }
 
     /**

@@ -1,22 +1,18 @@
 package org.pdtoolkit.net.tls;
 
 import java.net.Socket;
-import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAKey;
 import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
+import org.pdtoolkit.units.PrivateKeys;
 
 /** A key manager that presents one certificate chain to every peer. */
 final class SingleKeyManager extends X509ExtendedKeyManager {
     private static final String ALIAS = "node";
-    private static final byte[] SAMPLE = {1, 2, 3};
 
     private final X509Certificate[] chain;
     private final PrivateKey key;
@@ -34,7 +30,7 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
     static SingleKeyManager of(PemFile certificates, PemFile keys) {
         List<X509Certificate> chain = certificates.certificates();
         PrivateKey key = keys.privateKey();
-        if (!belongTogether(chain.get(0).getPublicKey(), key)) {
+        if (!PrivateKeys.matches(key, chain.get(0).getPublicKey())) {
             throw new TlsFileException(
                     "private key does not match public key: the key in "
                             + keys.name()
@@ -42,32 +38,6 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
                             + certificates.name());
         }
         return new SingleKeyManager(chain.toArray(X509Certificate[]::new), key);
-    }
-
-    private static boolean belongTogether(PublicKey open, PrivateKey secret) {
-        if (!open.getAlgorithm().equals(secret.getAlgorithm())) {
-            return false;
-        }
-        if (open instanceof RSAKey one && secret instanceof RSAKey other) {
-            return one.getModulus().equals(other.getModulus());
-        }
-        String algorithm =
-                switch (secret.getAlgorithm()) {
-                    case "EC" -> "SHA256withECDSA";
-                    case "DSA" -> "SHA256withDSA";
-                    default -> secret.getAlgorithm();
-                };
-        try {
-            Signature signature = Signature.getInstance(algorithm);
-            signature.initSign(secret);
-            signature.update(SAMPLE);
-            byte[] signed = signature.sign();
-            signature.initVerify(open);
-            signature.update(SAMPLE);
-            return signature.verify(signed);
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
     }
 
     private String aliasFor(String... keyTypes) {

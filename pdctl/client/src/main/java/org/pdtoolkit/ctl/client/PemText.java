@@ -5,16 +5,15 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import org.pdtoolkit.units.PrivateKeys;
 
 /**
  * Extracts certificates and keys from a PEM file, ignoring surrounding text. Java only reads PKCS
@@ -84,31 +83,18 @@ final class PemText {
     PrivateKey privateKey() throws GeneralSecurityException {
         try {
             for (byte[] der : blocks("PRIVATE KEY")) {
-                return fromPkcs8(der);
+                return PrivateKeys.fromPkcs8(der);
             }
             for (byte[] der : blocks("RSA PRIVATE KEY")) {
-                return fromPkcs8(der(SEQUENCE, VERSION, RSA, der(OCTETS, der)));
+                return PrivateKeys.fromPkcs8(der(SEQUENCE, VERSION, RSA, der(OCTETS, der)));
             }
             for (byte[] der : blocks("EC PRIVATE KEY")) {
                 byte[] algorithm = der(SEQUENCE, EC, curve(der));
-                return fromPkcs8(der(SEQUENCE, VERSION, algorithm, der(OCTETS, der)));
+                return PrivateKeys.fromPkcs8(der(SEQUENCE, VERSION, algorithm, der(OCTETS, der)));
             }
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            // The block is not valid base64 or is truncated.
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | InvalidKeySpecException e) {
+            // The block is not valid base64, is truncated, or has an unknown type of key.
             return null;
-        }
-        return null;
-    }
-
-    private static PrivateKey fromPkcs8(byte[] der) throws GeneralSecurityException {
-        for (String algorithm : new String[] {"RSA", "EC", "EdDSA"}) {
-            try {
-                return KeyFactory.getInstance(algorithm)
-                        .generatePrivate(new PKCS8EncodedKeySpec(der));
-            } catch (InvalidKeySpecException e) {
-                // The key belongs to another algorithm; try the next one.
-                continue;
-            }
         }
         return null;
     }

@@ -6,8 +6,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -19,6 +17,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.pdtoolkit.units.CertificateChains;
+import org.pdtoolkit.units.PrivateKeys;
 
 /**
  * Builds an {@code SSLContext} from the PEM files of {@code --cacert}, {@code --cert} and {@code
@@ -65,7 +64,7 @@ final class TlsFiles {
     }
 
     private static KeyStore authorities(Path file) throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         int count = 0;
         for (Certificate certificate : certificates("--cacert", file)) {
@@ -80,7 +79,7 @@ final class TlsFiles {
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);
         return new TrustManager[] {
-            new ServerTrust((X509ExtendedTrustManager) factory.getTrustManagers()[0])
+            new ServerTrust((X509ExtendedTrustManager) factory.getTrustManagers()[0], store == null)
         };
     }
 
@@ -88,7 +87,7 @@ final class TlsFiles {
             throws GeneralSecurityException, IOException {
         PrivateKey key = privateKey(keyFile);
         Certificate[] chain = certificates("--cert", certFile).toArray(new Certificate[0]);
-        if (!isKeyPair(chain[0].getPublicKey(), key)) {
+        if (!PrivateKeys.matches(key, chain[0].getPublicKey())) {
             throw bad(
                     "--key",
                     keyFile,
@@ -103,24 +102,6 @@ final class TlsFiles {
                 KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         factory.init(store, NO_PASSWORD);
         return factory.getKeyManagers();
-    }
-
-    private static boolean isKeyPair(PublicKey open, PrivateKey secret)
-            throws GeneralSecurityException {
-        if (!open.getAlgorithm().equals(secret.getAlgorithm())) {
-            return false;
-        }
-        String algorithm =
-                switch (secret.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default -> secret.getAlgorithm();
-                };
-        Signature signature = Signature.getInstance(algorithm);
-        signature.initSign(secret);
-        byte[] signed = signature.sign();
-        signature.initVerify(open);
-        return signature.verify(signed);
     }
 
     static List<X509Certificate> certificates(String option, Path file) {
