@@ -55,6 +55,9 @@
     <fileSet>
       <directory>${dist.root}/pd-node/dist/licenses</directory>
       <outputDirectory>share/doc/pdctl/licenses</outputDirectory>
+      <excludes>
+        <exclude>AWS-LC.txt</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.net.tls.CipherSuites;
 import org.pdtoolkit.net.tls.CommonName;
@@ -27,6 +28,17 @@ public final class TlsSettings {
                         clientNames(config),
                         TlsKeys.CLIENT_CERT_ALLOWED_HOSTNAME,
                         TlsKeys.CLIENT_CRL_FILE));
+    }
+
+    /** Returns whether any port of the node uses TLS. */
+    public static boolean listensWithTls(NodeConfig config) {
+        return Stream.of(
+                        config.clientUrls(),
+                        config.clientHttpUrls(),
+                        config.metricsUrls(),
+                        config.peerUrls())
+                .flatMap(List::stream)
+                .anyMatch(url -> url.getScheme().equals("https"));
     }
 
     /** Returns whether other hosts may use plaintext on an http client URL among https ones. */

@@ -95,14 +95,14 @@ public final class NodeClasses {
     /**
      * Returns the jars of the distribution, with this project's jars before the third-party ones.
      * Like the launcher, leaves out Bouncy Castle: only {@code pd-node certs} needs it, and each
-     * start would verify its signatures.
+     * start would verify its signatures. A member with TLS finds the native provider itself.
      */
     private static List<String> ofProduct() {
         File[] jars = DIST.resolve("lib").toFile().listFiles();
         return jars == null
                 ? List.of()
                 : Stream.of(jars)
-                        .filter(jar -> !jar.getName().matches("bc.*-jdk18on-.*"))
+                        .filter(jar -> !jar.getName().matches("bc.*-jdk18on-.*|AmazonCorretto.*"))
                         .sorted()
                         .sorted(Comparator.comparing(jar -> !jar.getName().startsWith("pd-")))
                         .map(File::getPath)

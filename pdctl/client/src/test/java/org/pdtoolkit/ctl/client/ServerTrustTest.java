@@ -10,10 +10,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -144,7 +147,7 @@ class ServerTrustTest {
     private static String connect(TrustManager trust, X509Bundle leaf, String host)
             throws Exception {
         SSLContext server = SSLContext.getInstance("TLS");
-        server.init(leaf.toKeyManagerFactory().getKeyManagers(), new TrustManager[0], null);
+        server.init(keyManagers(leaf), new TrustManager[0], null);
         SSLContext client = SSLContext.getInstance("TLS");
         client.init(null, new TrustManager[] {trust}, null);
         InetAddress loopback = InetAddress.getLoopbackAddress();
@@ -154,6 +157,8 @@ class ServerTrustTest {
                 Socket accepted = port.accept();
                 SSLSocket socket =
                         (SSLSocket) client.getSocketFactory().createSocket(plain, host, 1, true)) {
+            plain.setTcpNoDelay(true);
+            accepted.setTcpNoDelay(true);
             CompletableFuture<Void> served = CompletableFuture.runAsync(() -> serve(accepted));
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -167,6 +172,17 @@ class ServerTrustTest {
                 served.join();
             }
         }
+    }
+
+    /** Uses JKS, because PKCS12 takes longer to encrypt the key than the handshake takes. */
+    private static KeyManager[] keyManagers(X509Bundle leaf) throws Exception {
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setKeyEntry(
+                "leaf", leaf.getKeyPair().getPrivate(), new char[0], leaf.getCertificatePath());
+        KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
+        factory.init(store, new char[0]);
+        return factory.getKeyManagers();
     }
 
     private static void serve(Socket socket) {
