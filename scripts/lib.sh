@@ -22,6 +22,8 @@ fail() {
     local code=$1
     shift
     printf '%s\n' "$@" >&2
+    # For an EXIT trap.
+    failure=${!#}
     exit "$code"
 }
 
@@ -106,6 +108,8 @@ find_class_path() {
         [[ -e $jar ]] || return 1
         # Only 'pd-node certs' needs Bouncy Castle, whose manifests the JVM would read at every start.
         [[ ${jar##*/} != bc*-jdk18on-*.jar ]] || continue
+        # A member with TLS loads the one for its processor itself.
+        [[ ${jar##*/} != AmazonCorrettoCryptoProvider-*.jar ]] || continue
         class_path+="${class_path:+:}$folder/${jar##*/}"
     done
 }
@@ -175,11 +179,11 @@ find_memory_limit() {
 }
 
 # Sets jvm_flags to the JVM flags of pd-node. PD_NODE_HEAP sets the heap's limit. PD_NODE_JAVA_OPTS
-# replaces the heap and collector flags and may add others.
+# replaces the heap and collector flags, and overrides the others.
 # Five times higher compile thresholds halve the CPU cost of startup. The network libraries are
 # still compiled early, because a timestamp costs ten times as much until they are.
 find_node_flags() {
-    local dist=$1 path pages='' heap_mib memory_limit
+    local dist=$1 path pages='' heap_mib memory_limit log_flags chosen
     find_heap_size
     # Followers wait 0.7 seconds for a silent leader. With a million regions, a full collection of
     # the parallel collector takes longer than that. G1 needs no full collection and keeps its
@@ -196,7 +200,7 @@ find_node_flags() {
             defaults+=" -XX:MaxRAM=$memory_limit"
         fi
     fi
-    defaults+=' -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=17 -XX:G1ExpandByPercentOfAvailable=5'
+    defaults+=' -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=17 -XX:G1ExpandByPercentOfAvailable=1'
     # Collect after a minute without a collection. Otherwise the garbage of an idle member slowly fills
     # the whole young generation, and the heap never shrinks after a peak.
     defaults+=' -XX:G1PeriodicGCInterval=60000'
@@ -205,8 +209,8 @@ find_node_flags() {
     if read -r pages 2>/dev/null </sys/kernel/mm/transparent_hugepage/enabled && [[ $pages != *'[never]'* ]]; then
         defaults+=' -XX:+UseTransparentHugePages'
     fi
-    local chosen="${heap_mib:+-Xmx${heap_mib}m} ${PD_NODE_JAVA_OPTS:-$defaults}"
-    IFS=$' \t\r\n' read -r -d '' -a jvm_flags <<<"-XX:CompileThresholdScaling=5 $chosen" || true
+    [[ -z ${PD_NODE_JAVA_OPTS:-} ]] || defaults=''
+    IFS=' ' read -r -a jvm_flags <<<"-XX:CompileThresholdScaling=5 $defaults"
     # Keep the optimising compiler from compiling the loops that read jars at startup.
     jvm_flags+=(-XX:Tier4BackEdgeThreshold=200000 -XX:Tier4CompileThreshold=75000 -XX:CompileCommand=quiet)
     # With its default inlining, that compiler compiles Netty's deep call chains again for each caller.
@@ -215,7 +219,7 @@ find_node_flags() {
     for path in 'io.grpc.*' 'io.netty.*' 'com.google.protobuf.Coded*'; do
         jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,$path::*,0.1")
     done
-    jvm_flags+=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -Dfile.encoding=UTF-8)
+    jvm_flags+=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData)
     # Map the class-data archive at a random address. That is the default of current JVMs, and is set
     # so that it does not depend on the update of Java 17.
     jvm_flags+=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=1)
@@ -229,12 +233,42 @@ find_node_flags() {
     else
         add_common_flags "$dist/pd-node.jsa"
     fi
+    yield_to_inherited_options
+    # The JVM takes the last value of a flag. The node's text formats depend on the encoding.
+    IFS=$' \t\r\n' read -r -d '' -a chosen \
+        <<<"${heap_mib:+-Xmx${heap_mib}m} ${PD_NODE_JAVA_OPTS:-} -Dfile.encoding=UTF-8" || true
+    jvm_flags+=("${chosen[@]}")
+}
+
+# Keeps jvm_flags and log_flags from overriding JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS, which the JVM
+# reads in this order before its command line.
+yield_to_inherited_options() {
+    local inherited=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} " flag kept=() pattern
+    local named='^(-XX:|-D)[+-]?([[:alnum:].]+)'
+    if [[ -n ${JAVA_TOOL_OPTIONS:-} ]]; then
+        export JAVA_TOOL_OPTIONS="${log_flags[*]} $JAVA_TOOL_OPTIONS"
+    elif [[ -n ${JDK_JAVA_OPTIONS:-} ]]; then
+        export JDK_JAVA_OPTIONS="${log_flags[*]} $JDK_JAVA_OPTIONS"
+    else
+        jvm_flags+=("${log_flags[@]}")
+        return 0
+    fi
+    for flag in "${jvm_flags[@]}"; do
+        # Compile commands add up, and the flags that follow an Unlock flag need it.
+        if [[ $flag != -XX:CompileCommand=* && $flag != -XX:+Unlock* && $flag =~ $named ]]; then
+            pattern="[[:space:]]${BASH_REMATCH[1]}[+-]?${BASH_REMATCH[2]}[=[:space:]]"
+            [[ ! $inherited =~ $pattern ]] || continue
+        fi
+        kept+=("$flag")
+    done
+    jvm_flags=("${kept[@]}")
 }
 
 # Sets jvm_flags to the JVM flags of pdctl, which are tuned for startup time. Only G1 maps archived
 # heap objects directly. The archive is mapped at its original address, because relocating it takes
 # longer than the command. Methods that run only a few times are not compiled.
 find_ctl_flags() {
+    local log_flags
     jvm_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10
         -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
         -Dfile.encoding=UTF-8)
@@ -251,9 +285,12 @@ find_ctl_flags() {
     else
         add_common_flags "$1/pdctl.jsa"
     fi
+    # Scripts parse pdctl's output, so an inherited JVM log stays off.
+    jvm_flags+=("${log_flags[@]}")
 }
 
-# Adds the flags that both programs use to jvm_flags: add_common_flags ARCHIVE [ARCHIVE_FLAG].
+# Adds the flags that both programs use to jvm_flags, and sets log_flags to those of the JVM's log:
+# add_common_flags ARCHIVE [ARCHIVE_FLAG].
 add_common_flags() {
     local archive=$1 flag=${2:-SharedArchiveFile} made_for=''
     # The locale determines how the JVM decodes arguments and file names, and the language of
@@ -261,7 +298,7 @@ add_common_flags() {
     if [[ $OSTYPE == darwin* ]]; then export LC_ALL=en_US.UTF-8; else export LC_ALL=C.UTF-8; fi 2>/dev/null
     unset LANGUAGE
     # Keep warnings about a mismatched archive off standard output.
-    jvm_flags+=(-Xlog:disable '-Xlog:all=error,cds*=off:stderr')
+    log_flags=(-Xlog:disable '-Xlog:all=error,cds*=off:stderr')
     # Pass the archive only if it was created for this JVM and these jars. A JVM that rejects an
     # archive may skip its default archive too, and then starts more slowly.
     if [[ -r $archive && -r $archive.for ]]; then
@@ -275,7 +312,8 @@ add_common_flags() {
         jvm_flags+=(--enable-native-access=ALL-UNNAMED)
     fi
     if ((java_major >= 24)); then
-        jvm_flags+=('-Xlog:aot*=off:stderr' --sun-misc-unsafe-memory-access=allow)
+        log_flags+=('-Xlog:aot*=off:stderr')
+        jvm_flags+=(--sun-misc-unsafe-memory-access=allow)
     fi
 }
 

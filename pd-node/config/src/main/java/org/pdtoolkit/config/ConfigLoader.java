@@ -294,7 +294,11 @@ public final class ConfigLoader {
         boolean usage = !problems.isEmpty();
         List<String> items = new ArrayList<>(problems);
         unsupported.forEach(item -> items.add(item + " is not supported yet"));
-        StringBuilder text = new StringBuilder("pd-node: not started, ");
+        // A reload runs the check while the member keeps running.
+        boolean check = Boolean.TRUE.equals(values.get(ConfigSchema.CONFIG_CHECK));
+        StringBuilder text =
+                new StringBuilder(check ? "pd-node: invalid configuration" : LoadResult.NOT_STARTED)
+                        .append(", ");
         text.append(items.size() == 1 ? "1 problem" : items.size() + " problems").append(":\n");
         items.forEach(item -> text.append("  ").append(printable(item)).append('\n'));
         text.append(

@@ -14,6 +14,9 @@ public sealed interface LoadResult {
     /** The exit code for a valid configuration that uses an unsupported feature. */
     int EXIT_NOT_SUPPORTED_YET = 10;
 
+    /** The beginning of the message after a failed start. */
+    String NOT_STARTED = "pd-node: not started";
+
     /**
      * The node should start.
      *
@@ -34,5 +37,19 @@ public sealed interface LoadResult {
      * @param stdoutText the standard output, either empty or ending in a newline
      * @param stderrText the standard error output, either empty or ending in a newline
      */
-    record Exit(int code, String stdoutText, String stderrText) implements LoadResult {}
+    record Exit(int code, String stdoutText, String stderrText) implements LoadResult {
+        /** Returns whether a node was to start, unlike after {@code --config-check}. */
+        public boolean refusesStart() {
+            return stderrText.startsWith(NOT_STARTED);
+        }
+
+        /** Returns the problems, without the lines around them. */
+        public List<String> problems() {
+            return stderrText
+                    .lines()
+                    .filter(line -> line.startsWith(" "))
+                    .map(String::strip)
+                    .toList();
+        }
+    }
 }

@@ -151,15 +151,8 @@ final class ConfigReloader implements Runnable, Reloader {
                 .flatMap(Optional::stream);
     }
 
-    /** Takes the problems from the loader's output, without the lines about starting a node. */
     private static RejectedException rejection(LoadResult.Exit exit) {
-        List<String> problems =
-                exit.stderrText()
-                        .lines()
-                        .filter(line -> line.startsWith(" "))
-                        .map(String::strip)
-                        .toList();
-        return new RejectedException(String.join("; ", problems));
+        return new RejectedException(String.join("; ", exit.problems()));
     }
 
     private static void logRejection(RejectedException rejection) {

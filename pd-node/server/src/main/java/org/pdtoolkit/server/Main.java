@@ -15,12 +15,14 @@ import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.config.DiscoverySettings;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
+import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.member.FilesReturnedException;
 import org.pdtoolkit.member.MemberRemovedException;
 import org.pdtoolkit.member.peer.OpenFiles;
 import org.pdtoolkit.member.start.EtcdLayout;
 import org.pdtoolkit.net.port.ConnectionBudget;
 import org.pdtoolkit.net.port.PortLimits;
+import org.pdtoolkit.net.tls.NativeCrypto;
 import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.server.observe.LogFileException;
 import org.pdtoolkit.server.observe.Logging;
@@ -92,6 +94,9 @@ public final class Main {
             System.out.print(exit.stdoutText());
             System.out.flush();
             System.err.print(exit.stderrText());
+            if (exit.refusesStart()) {
+                reportFailedStart(String.join("; ", exit.problems()));
+            }
             System.exit(exit.code());
             return;
         }
@@ -138,6 +143,9 @@ public final class Main {
             } else {
                 manager.started("proxy");
             }
+            if (TlsSettings.listensWithTls(start.config())) {
+                NativeCrypto.start(start.config().dataDir());
+            }
         } catch (Throwable e) {
             StartFailure failure = StartFailure.of(e);
             boolean unexpected = failure.kind() == StartFailure.Kind.INTERNAL || e instanceof Error;
@@ -155,6 +163,7 @@ public final class Main {
         manager.stopping();
         node.ifPresent(Main::close);
         log.info(Logging.EXIT, "stopped");
+        manager.stopped();
         // Exit with 0 explicitly; otherwise the JVM exits with 143 after SIGTERM.
         end(0, "");
     }
@@ -260,13 +269,22 @@ public final class Main {
      */
     private static void refuse(StartFailure failure) {
         boolean supervised = ServiceManager.of(System.getenv()).supervised();
+        reportFailedStart(failure.message());
         end(
                 switch (failure.kind()) {
                     case REMOVED -> EXIT_REMOVED;
                     case PERMANENT -> supervised ? LoadResult.EXIT_USAGE : EXIT_FAILED;
                     case RETRIABLE, INTERNAL -> EXIT_FAILED;
                 },
-                "pd-node: not started: " + failure.message() + "\n");
+                LoadResult.NOT_STARTED + ": " + failure.message() + "\n");
+    }
+
+    private static void reportFailedStart(String cause) {
+        try {
+            ServiceManager.of(System.getenv()).notStarted(cause);
+        } catch (LinkageError e) {
+            // The installation is broken. The exit code and the journal must still say why.
+        }
     }
 
     /** Logs a fatal error and exits immediately, without cleanup, as in a crash. */

@@ -19,6 +19,9 @@ public final class ServiceManager {
     private static final long POLL_MILLIS = 1_000;
     private static final int BEATS_PER_TIMEOUT = 4;
 
+    /** systemd ignores a message of more than 4,096 bytes. */
+    private static final int STATUS_CHARS_MAX = 1_000;
+
     /** The node whose state is reported. */
     public interface Service {
         /** Returns a short description of the node's state, for STATUS. */
@@ -158,6 +161,23 @@ public final class ServiceManager {
         send("STOPPING=1", "STATUS=stopping");
     }
 
+    /** Leaves the cause of a failed start as the status, which systemd keeps after the exit. */
+    public void notStarted(String cause) {
+        stopping = true;
+        send(status("not started: " + cause));
+    }
+
+    /** Replaces the status of {@link #stopping}, which systemd would keep after the exit. */
+    public void stopped() {
+        send(status("stopped"));
+    }
+
+    private static String status(String text) {
+        // The text may contain names chosen by other members, so remove control characters.
+        String line = text.replaceAll("\\p{Cntrl}", "?");
+        return "STATUS=" + line.substring(0, Math.min(line.length(), STATUS_CHARS_MAX));
+    }
+
     private void watch() {
         long pause = timeoutMillis / BEATS_PER_TIMEOUT;
         long look = timeoutMillis == 0 ? POLL_MILLIS : Math.min(POLL_MILLIS, Math.max(1, pause));
@@ -189,8 +209,7 @@ public final class ServiceManager {
             lines.add("READY=1");
         }
         if (!state.equals(lastStatus)) {
-            // The state may contain names chosen by other members, so remove control characters.
-            lines.add("STATUS=" + state.replaceAll("\\p{Cntrl}", "?"));
+            lines.add(status(state));
         }
         // The next poll repeats lines that could not be sent.
         if (!lines.isEmpty() && !stopping && send(lines.toArray(new String[0]))) {

@@ -1,6 +1,8 @@
 package org.pdtoolkit.tests.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.net.support.NotifyListener;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Tests the JVM flags and the environment that {@code scripts/pd-node} sets. */
@@ -166,7 +169,15 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-Xmx1gb", "-XX:+NoSuchFlag", "-Xms2g -Xmx1g", "Xmx1g"})
+    @ValueSource(
+            strings = {
+                "-Xmx1gb",
+                "-XX:+NoSuchFlag",
+                "-Xms2g -Xmx1g",
+                "Xmx1g",
+                "-Xlog:nosuchtag:gc.txt",
+                "-Xlog:gc:missing/gc.txt"
+            })
     void underSystemdInvalidJvmOptionsPreventARestart(String options)
             throws IOException, InterruptedException {
         String output =
@@ -192,6 +203,74 @@ class LauncherTest {
                             .formatted(jmx.getLocalPort()));
             String output = launch(0, "$0 --config pd1.toml --config-check");
             assertTrue(output.contains("-XX:MaxHeapSize=209715200"), output);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PD_NODE_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+    void theAdministratorsOptionsTakeEffect(String variable)
+            throws IOException, InterruptedException {
+        String output =
+                launch(
+                        0,
+                        variable
+                                + "='-Xlog:gc:file=gc.txt -verbose:gc -XX:MaxInlineLevel=7'"
+                                + " _JAVA_OPTIONS=-XX:+PrintCommandLineFlags $0 -V");
+        assertTrue(Files.readString(etc.resolve("gc.txt")).contains("Using "));
+        assertTrue(output.contains("] Using "), output);
+        assertTrue(output.contains("-XX:MaxInlineLevel=7 "), output);
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(
+            strings = {
+                "PD_NODE_JAVA_OPTS=-Xlog:gc*:file=logs/gc:time:filecount=3,filesize=1m",
+                "PD_NODE_JAVA_OPTS=@options",
+                "JAVA_TOOL_OPTIONS=-Xloggc:logs/gc",
+                "JDK_JAVA_OPTIONS=-XX:StartFlightRecording=filename=logs/gc",
+                "_JAVA_OPTIONS=-XX:VMOptionsFile=options"
+            })
+    void aCheckAndItsTrialLeaveTheMembersFilesAlone(String variable)
+            throws IOException, InterruptedException {
+        Files.writeString(etc.resolve("pd1.toml"), "data-dir = 'data'\n");
+        Files.writeString(etc.resolve("pd1.env"), variable);
+        Files.writeString(etc.resolve("options"), "-Dnote='a b'\n\"-Xlog:gc:logs/gc\"\n");
+        Files.writeString(Files.createDirectory(etc.resolve("logs")).resolve("gc"), "kept");
+
+        launch(0, "$0 --config pd1.toml --config-check");
+
+        assertEquals("logs/gc:kept\n", launch(0, "grep -H '' logs/*"));
+        assertEquals("gc\n", launch(0, "ls logs"));
+    }
+
+    @Test
+    void onlyTheMemberOpensItsLogAfterTheTrial() throws IOException, InterruptedException {
+        launch(0, "NOTIFY_SOCKET=$PWD/notify PD_NODE_JAVA_OPTS=-Xlog:gc:gc.txt $0 -V");
+        assertEquals("gc.txt\n", launch(0, "ls"));
+    }
+
+    @Test
+    @Tag("slow")
+    void aFailedStartLeavesItsCauseAsTheStatusAndARefusedReloadDoesNot()
+            throws IOException, InterruptedException {
+        Files.writeString(etc.resolve("bad.toml"), "lease = 'long'\n");
+        Files.writeString(etc.resolve("systemd-notify"), "#!/bin/sh\necho \"$@\" >>notified\n");
+        try (NotifyListener systemd = new NotifyListener(etc.resolve("notify").toString())) {
+            String unit = "chmod +x systemd-notify; PATH=$PWD:$PATH NOTIFY_SOCKET=$PWD/notify ";
+            String invalidOptions = unit + "PD_NODE_JAVA_OPTS=-Xmx1gb $0";
+            for (String start : List.of(unit + "$0 --config bad.toml", invalidOptions)) {
+                String output = launch(2, start + " --config-check");
+                assertTrue(output.contains("pd-node: invalid configuration"), output);
+                assertFalse(output.contains("not started"), output);
+                launch(2, start);
+            }
+
+            assertTrue(systemd.await("STATUS=not started: ").contains("lease"));
+            assertEquals(1, systemd.received().size());
+            assertLinesMatch(
+                    List.of("--status=not started: the JVM rejects its options.*"),
+                    Files.readAllLines(etc.resolve("notified")));
         }
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,6 +76,7 @@ class SystemdTest {
             assertEquals(0, node.stop());
 
             systemd.await("STOPPING=1");
+            systemd.await("STATUS=stopped");
             systemd.clear();
 
             node.start();
@@ -147,6 +149,24 @@ class SystemdTest {
             assertTrue(node.isAlive());
             assertEquals(0, node.stop());
         }
+    }
+
+    @Test
+    void aPortInUseIsTheStatusAfterTheFailedStart() throws Exception {
+        int port = Ports.free(2);
+        try (ServerSocket taken = new ServerSocket(port);
+                NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1))) {
+            node.start();
+
+            assertEquals(1, node.await(Await.SECONDS));
+            String status = systemd.await("STATUS=not started: ");
+            assertTrue(status.contains(":" + taken.getLocalPort()), status);
+        }
+    }
+
+    @Test
+    void aReloadNeedsNoProgramOfProcps() throws IOException {
+        assertFalse(Files.readString(UNIT).matches("(?s).*\nExec\\w+=\\S*/p?kill .*"));
     }
 
     private static void awaitLine(NodeProcess node, String text) {
