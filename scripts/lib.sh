@@ -259,6 +259,7 @@ yield_to_inherited_options() {
             pattern="[[:space:]]${BASH_REMATCH[1]}[+-]?${BASH_REMATCH[2]}[=[:space:]]"
             [[ ! $inherited =~ $pattern ]] || continue
         fi
+        [[ $flag != -Xms* || ! $inherited =~ [[:space:]](-Xms|-XX:InitialHeapSize=) ]] || continue
         kept+=("$flag")
     done
     jvm_flags=("${kept[@]}")

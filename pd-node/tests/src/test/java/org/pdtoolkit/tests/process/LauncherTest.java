@@ -185,6 +185,32 @@ class LauncherTest {
         assertTrue(output.contains("correct PD_NODE_JAVA_OPTS='" + options), output);
     }
 
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    0 | PD_NODE_JAVA_OPTS=@plain
+                    0 | JDK_JAVA_OPTIONS=@logging
+                    0 | JDK_JAVA_OPTIONS='--add-opens java.base/java.io=ALL-UNNAMED -Xloggc:gc'
+                    2 | JAVA_TOOL_OPTIONS='--add-opens java.base/java.io=ALL-UNNAMED -Xloggc:gc'
+                    2 | JAVA_TOOL_OPTIONS=@logging
+                    2 | JAVA_TOOL_OPTIONS='-verbose:gc -Dopen="quote'
+                    2 | JAVA_TOOL_OPTIONS=-XX:StartFlightRecording=filename=missing/file
+                    2 | JAVA_TOOL_OPTIONS=-Xlog:gc:file=.
+                    """)
+    void theTrialRefusesExactlyTheOptionsThatTheJvmRefuses(int exitCode, String variable)
+            throws IOException, InterruptedException {
+        String plain = "-Da=1# a comment\n-Db=\"a \\\" b\"\n";
+        Files.writeString(etc.resolve("plain"), plain);
+        Files.writeString(etc.resolve("logging"), plain + "-Xlog:gc:gc.txt\n");
+
+        launch(exitCode / 2, variable + " $0 -V");
+        launch(exitCode, "NOTIFY_SOCKET=$PWD/notify " + variable + " $0 -V");
+    }
+
     @Test
     @Tag("slow")
     void theOptionsOfAUnitMaySpanLinesAndItsCheckStartsNoAgent()
@@ -214,11 +240,13 @@ class LauncherTest {
                 launch(
                         0,
                         variable
-                                + "='-Xlog:gc:file=gc.txt -verbose:gc -XX:MaxInlineLevel=7'"
+                                + "='-Xlog:gc:file=gc.txt -verbose:gc -XX:MaxInlineLevel=7"
+                                + " -Xms300m'"
                                 + " _JAVA_OPTIONS=-XX:+PrintCommandLineFlags $0 -V");
         assertTrue(Files.readString(etc.resolve("gc.txt")).contains("Using "));
         assertTrue(output.contains("] Using "), output);
         assertTrue(output.contains("-XX:MaxInlineLevel=7 "), output);
+        assertTrue(output.contains("-XX:InitialHeapSize=" + (300 << 20) + " "), output);
     }
 
     @ParameterizedTest
