@@ -150,7 +150,9 @@ class HealthVerdictsTest {
                     store ok-to-stop 3 --no-wait | -stores | stores state_name region_count
                     store ok-to-stop 3 --no-wait | -regions/key | regions end_key
                     store ok-to-stop 3 --no-wait | -config/replication-mode | replication-mode
-                    wait idle --wait 1ms         | regions/check/miss-peer | count
+                    wait idle --wait 1ms         | regions/repairs | unreported holes complete
+                    wait idle --wait 1ms         | regions/repairs | blocked waiting queued running
+                    wait idle --wait 1ms         | -regions/check/miss-peer | count
                     wait ready --wait 1ms        | members | members
                     top --once                   | stores | stores leader_count
                     region --check down-peer     | regions/query | regions matched
@@ -159,7 +161,7 @@ class HealthVerdictsTest {
     void aMissingOrMistypedFieldFailsTheVerdict(String command, String route, String fields) {
         relay.hide(
                 route.startsWith("-")
-                        ? List.of("/stores/ok-to-stop", "/regions/query")
+                        ? List.of("/stores/ok-to-stop", "/regions/query", "/regions/repairs")
                         : List.of());
         try {
             String intact = run(command);
