@@ -5,17 +5,25 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.InvocationTargetException;
+import java.math.BigInteger;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.AlgorithmParameters;
+import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
 import java.security.Provider;
 import java.security.Security;
+import java.security.interfaces.ECKey;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.ECParameterSpec;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.apache.logging.log4j.LogManager;
@@ -191,11 +199,24 @@ public final class NativeCrypto {
     private static final class HandshakeProvider extends Provider {
         private static final long serialVersionUID = 1L;
 
-        HandshakeProvider(Provider corretto) {
+        private final transient Set<BigInteger> curveOrders = new HashSet<>();
+
+        HandshakeProvider(Provider corretto) throws GeneralSecurityException {
             super(NAME, corretto.getVersionStr(), corretto.getInfo());
+            for (String curve : List.of("secp256r1", "secp384r1", "secp521r1")) {
+                AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
+                parameters.init(new ECGenParameterSpec(curve));
+                curveOrders.add(parameters.getParameterSpec(ECParameterSpec.class).getOrder());
+            }
+
             SIGNATURES.forEach(algorithm -> offer(corretto.getService("Signature", algorithm)));
             offer(corretto.getService("KeyPairGenerator", "EC"));
             offer(corretto.getService("KeyAgreement", "ECDH"));
+        }
+
+        /** The native library knows more curves, which a member that uses the JDK would refuse. */
+        private boolean isOnJdkCurve(Object key) {
+            return !(key instanceof ECKey ec) || curveOrders.contains(ec.getParams().getOrder());
         }
 
         private void offer(Service real) {
@@ -215,7 +236,7 @@ public final class NativeCrypto {
 
                         @Override
                         public boolean supportsParameter(Object key) {
-                            return real.supportsParameter(key);
+                            return isOnJdkCurve(key) && real.supportsParameter(key);
                         }
                     });
         }

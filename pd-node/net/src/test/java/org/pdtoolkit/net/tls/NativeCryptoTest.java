@@ -11,9 +11,14 @@ import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyFactory;
+import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
+import java.security.PublicKey;
 import java.security.Security;
 import java.security.Signature;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.X509EncodedKeySpec;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -27,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.KeyType;
 
 /** Tests the provider's installation, and each type of key between members on each provider. */
@@ -65,6 +71,24 @@ class NativeCryptoTest {
         try (Stream<Path> left = Files.list(directory)) {
             assertEquals(List.of(), left.toList());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"secp256k1", "secp224r1"})
+    void aCurveThatTheJdkRefusesIsLeftToTheJdk(String curve) throws Exception {
+        install();
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC", NativeCrypto.NAME);
+        generator.initialize(new ECGenParameterSpec(curve));
+        PublicKey key =
+                KeyFactory.getInstance("EC")
+                        .generatePublic(
+                                new X509EncodedKeySpec(
+                                        generator.generateKeyPair().getPublic().getEncoded()));
+
+        assertFalse(
+                Security.getProvider(NativeCrypto.NAME)
+                        .getService("Signature", "SHA256withECDSA")
+                        .supportsParameter(key));
     }
 
     @Test
