@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.logging.log4j.LogManager;
@@ -29,11 +30,18 @@ final class CertificateAnnouncer {
     private static final int ATTEMPTS = 3;
 
     private final TlsFiles files;
+    private final Predicate<String> isOwn;
     private final Map<String, Integer> attemptsLeft = new HashMap<>();
     private final Map<String, String> failures = new ConcurrentSkipListMap<>();
 
-    CertificateAnnouncer(TlsFiles files) {
+    /**
+     * Creates the announcer.
+     *
+     * @param isOwn whether a URL is this member's, which works without accepting its own calls
+     */
+    CertificateAnnouncer(TlsFiles files, Predicate<String> isOwn) {
         this.files = files;
+        this.isOwn = isOwn;
     }
 
     /** Connects to all URLs if the files have changed, and again to those that have failed. */
@@ -53,6 +61,15 @@ final class CertificateAnnouncer {
     }
 
     private void announce(String url) {
+        if (isOwn.test(url)) {
+            attemptsLeft.remove(url);
+            try {
+                connect(url);
+            } catch (IOException | IllegalArgumentException e) {
+                LOG.debug("cannot connect to this member's own URL {}", url, e);
+            }
+            return;
+        }
         try {
             connect(url);
             attemptsLeft.remove(url);

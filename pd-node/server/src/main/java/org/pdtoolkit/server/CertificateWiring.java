@@ -54,7 +54,7 @@ final class CertificateWiring implements Wiring {
         announcer =
                 client.flatMap(own -> node.tls())
                         .filter(files -> !config.etcdOnly())
-                        .map(CertificateAnnouncer::new);
+                        .map(files -> new CertificateAnnouncer(files, this::isOwn));
         announced = outgoing.map(CertificateInUse::version);
         CertificateMetrics.registerClients(
                 node.metrics(), Optional.ofNullable(ports.get("client")));
@@ -105,6 +105,10 @@ final class CertificateWiring implements Wiring {
                         .filter(url -> url.startsWith("https:"))
                         .toList();
         announcer.ifPresent(one -> one.poll(urls, changed));
+    }
+
+    private boolean isOwn(String url) {
+        return NodeAddresses.strings(node.config().advertiseClientUrls()).contains(url);
     }
 
     @Override

@@ -31,6 +31,11 @@ public final class CertificateInUse {
         return CertificateSummary.of(material.chain(), material.authorities());
     }
 
+    /** Returns the fingerprints of earlier certificates, which open connections may still use. */
+    public List<String> earlier() {
+        return context.earlier();
+    }
+
     /** Returns the common name. */
     public String name() {
         return CommonName.of(context.material().chain().get(0));

@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -49,10 +50,13 @@ public final class PresentedCertificates {
             Instant presented,
             Instant lastSeen) {}
 
-    private record Key(X500Principal subject, List<String> hosts, String address) {
+    private record Key(X500Principal subject, Set<String> hosts, String address) {
         static Key of(List<X509Certificate> chain, String address) {
             X509Certificate leaf = chain.get(0);
-            return new Key(leaf.getSubjectX500Principal(), CertificateChains.hosts(leaf), address);
+            return new Key(
+                    leaf.getSubjectX500Principal(),
+                    Set.copyOf(CertificateChains.hosts(leaf)),
+                    address);
         }
     }
 

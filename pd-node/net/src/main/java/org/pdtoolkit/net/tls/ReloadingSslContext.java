@@ -19,6 +19,7 @@ import javax.net.ssl.SSLContext;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.units.CertificateChains;
+import org.pdtoolkit.units.CertificateSummary;
 
 /**
  * Holds an SSL context and reloads it when its files change, so that a renewed certificate needs no
@@ -34,6 +35,7 @@ import org.pdtoolkit.units.CertificateChains;
 final class ReloadingSslContext {
     private static final Logger LOG = LogManager.getLogger(ReloadingSslContext.class);
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int EARLIER_MAX = 100;
 
     /**
      * The live instances, so that all ports and connections that use the same files reload
@@ -83,6 +85,9 @@ final class ReloadingSslContext {
     private volatile long lastCheckNanos;
     private volatile TlsMaterial material;
     private volatile SSLContext context;
+
+    /** The fingerprints of the certificates that were replaced, the latest first. */
+    private volatile List<String> earlier = List.of();
 
     /**
      * Loads the files.
@@ -199,6 +204,10 @@ final class ReloadingSslContext {
         return !lastError.isEmpty();
     }
 
+    List<String> earlier() {
+        return earlier;
+    }
+
     PresentedCertificates clients() {
         return clients;
     }
@@ -254,6 +263,14 @@ final class ReloadingSslContext {
 
     private void replace(TlsMaterial next) {
         if (!next.equals(material)) {
+            if (!next.chain().equals(material.chain())) {
+                String replaced = CertificateSummary.of(material.chain(), List.of()).fingerprint();
+                earlier =
+                        Stream.concat(Stream.of(replaced), earlier.stream())
+                                .distinct()
+                                .limit(EARLIER_MAX)
+                                .toList();
+            }
             use(next);
             LOG.info("TLS certificates reloaded: files={}", sources.files());
         }

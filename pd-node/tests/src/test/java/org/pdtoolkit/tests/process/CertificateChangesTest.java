@@ -134,6 +134,33 @@ class CertificateChangesTest {
         }
     }
 
+    @Test
+    void aSingleMemberNeedNotAcceptItself() throws Exception {
+        X509Bundle authority = authority("only");
+        trust(authority);
+        for (String name : NAMES) {
+            write(name, valid(name, 700).buildIssuedBy(authority));
+        }
+        List<String> flags = new ArrayList<>(LocalCluster.flags(files("pd")));
+        flags.add("--client-cert-allowed-cn=admin");
+        try (LocalCluster member =
+                new LocalCluster(
+                        List.of("file"),
+                        folder,
+                        name -> List.of(),
+                        Optional.of(files("admin")),
+                        name -> flags)) {
+            cluster = member;
+            cluster.start();
+            Await.until("the member", () -> pdctl("wait ready").exitCode() == 0);
+            write("pd", valid("pd", 800).buildIssuedBy(authority));
+            NodeProcess node = cluster.node("pd1");
+            Await.until("its call to itself", () -> node.output().contains("is not allowed"));
+
+            assertTrue(doctor().contains("ok the certificates are valid"), this::doctor);
+        }
+    }
+
     private NodeProcess stores(LocalCluster members) {
         List<String> arguments =
                 new ArrayList<>(
@@ -186,13 +213,23 @@ class CertificateChangesTest {
         trust(old, next);
         assertEquals(0, pdctl("member reload").exitCode());
         for (String name : NAMES) {
-            write(name, valid(name, 850).buildIssuedBy(next));
+            CertificateBuilder renewed = valid(name, 850);
+            if (name.equals("pd")) {
+                // The members' open connections to each other keep the certificate with the old
+                // hosts.
+                renewed.addSanDnsName("pd.example");
+            }
+            write(name, renewed.buildIssuedBy(next));
         }
         stores.kill();
         stores.start();
         awaitCerts(".issuer", "CN=new", "CN=new", "CN=new");
         trust(next);
         assertEquals(0, pdctl("member reload").exitCode());
+        for (String member : List.of("pd1", "pd2", "pd3")) {
+            Pdctl.Output verdict = pdctl("member ok-to-stop " + member);
+            assertEquals(0, verdict.exitCode(), verdict::toString);
+        }
 
         // Only new connections show that the members accept each other.
         String leader = endpoints.servingLeader().orElseThrow().getName();

@@ -203,7 +203,7 @@ class GeneratedRotationsTest {
                 new ArrayList<>(
                         pdctl(
                                         "certs -o raw --jq '.certificates[] | .subject"
-                                                + " as $s | .refused_by | keys[] | . + \""
+                                                + " as $s | .refused_by[] | . + \""
                                                 + " refuses \" + $s'")
                                 .out()
                                 .lines()

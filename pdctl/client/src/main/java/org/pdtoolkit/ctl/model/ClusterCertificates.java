@@ -1,7 +1,9 @@
 package org.pdtoolkit.ctl.model;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +122,11 @@ public record ClusterCertificates(
     }
 
     /** A client as one member has seen it. */
-    private record Sighting(String member, MemberCertificates.Client client) {}
+    private record Sighting(String member, MemberCertificates.Client client) {
+        String fingerprint() {
+            return client.certificate().summary().fingerprint();
+        }
+    }
 
     /**
      * Asks all members.
@@ -132,7 +138,8 @@ public record ClusterCertificates(
         List<Problem> problems = new ArrayList<>();
         List<String> notSeen = new ArrayList<>();
         List<Use> uses = new ArrayList<>();
-        Map<List<?>, List<Sighting>> clients = new LinkedHashMap<>();
+        List<Sighting> sightings = new ArrayList<>();
+        List<MemberCertificates.Port> ports = new ArrayList<>();
         CertificateFiles.own(connection)
                 .ifPresent(
                         own ->
@@ -148,10 +155,11 @@ public record ClusterCertificates(
             String name = read.member();
             if (read.ok() && read.value().isPresent()) {
                 add(name, read.value().get(), entries, problems, uses);
-                for (MemberCertificates.Client client : read.value().get().clients()) {
-                    clients.computeIfAbsent(identity(client), key -> new ArrayList<>())
-                            .add(new Sighting(name, client));
-                }
+                ports.addAll(read.value().get().ports());
+                read.value()
+                        .get()
+                        .clients()
+                        .forEach(client -> sightings.add(new Sighting(name, client)));
             } else if (read.ok()) {
                 notSeen.add(
                         name
@@ -162,7 +170,7 @@ public record ClusterCertificates(
                         name + " did not report its certificates: " + read.failure().getMessage());
             }
         }
-        clients.values().forEach(sightings -> addClient(sightings, entries, uses));
+        byClient(sightings, ports).forEach(client -> addClient(client, entries, uses));
         for (MemberStates.Member member : states.reachable()) {
             presentedBy(member, entries)
                     .ifPresent(
@@ -310,11 +318,7 @@ public record ClusterCertificates(
             if (one.client.connected()) {
                 connectedTo.add(one.member);
             }
-            if (one.client
-                    .certificate()
-                    .summary()
-                    .fingerprint()
-                    .equals(last.certificate().summary().fingerprint())) {
+            if (one.fingerprint().equals(last.certificate().summary().fingerprint())) {
                 entries.add(
                         entry(
                                 one.client.certificate(),
@@ -326,9 +330,38 @@ public record ClusterCertificates(
         uses.add(new Use("client", last.certificate(), Kind.CLIENT, last.address(), connectedTo));
     }
 
+    /**
+     * Groups the sightings by client. A member stays the same client when its new certificate has
+     * another subject or other hosts; its open connections still have the earlier one.
+     */
+    private static Collection<List<Sighting>> byClient(
+            List<Sighting> sightings, List<MemberCertificates.Port> ports) {
+        Map<List<String>, List<?>> renewed = new HashMap<>();
+        for (Sighting one : sightings) {
+            for (MemberCertificates.Port port : ports) {
+                if (port.certificate().summary().fingerprint().equals(one.fingerprint())) {
+                    port.earlier()
+                            .forEach(
+                                    earlier ->
+                                            renewed.put(
+                                                    List.of(earlier, one.client.address()),
+                                                    identity(one.client)));
+                }
+            }
+        }
+        Map<List<?>, List<Sighting>> clients = new LinkedHashMap<>();
+        for (Sighting one : sightings) {
+            List<?> identity =
+                    renewed.getOrDefault(
+                            List.of(one.fingerprint(), one.client.address()), identity(one.client));
+            clients.computeIfAbsent(identity, key -> new ArrayList<>()).add(one);
+        }
+        return clients.values();
+    }
+
     private static List<?> identity(MemberCertificates.Client client) {
         CertificateSummary certificate = client.certificate().summary();
-        return List.of(certificate.subject(), certificate.hosts(), client.address());
+        return List.of(certificate.subject(), Set.copyOf(certificate.hosts()), client.address());
     }
 
     private static Entry entry(

@@ -37,12 +37,14 @@ public record MemberCertificates(List<Port> ports, List<Client> clients) {
      * A port's certificate.
      *
      * @param name {@code client} or {@code peer}
+     * @param earlier the fingerprints of the certificates that it has replaced since the start
      * @param problems why others reject the certificate in use
      * @param restartProblems why the member could not come back with the files on its disk
      */
     public record Port(
             String name,
             Certificate certificate,
+            List<String> earlier,
             List<String> problems,
             List<String> restartProblems) {}
 
@@ -71,6 +73,7 @@ public record MemberCertificates(List<Port> ports, List<Client> clients) {
                     new Port(
                             Json.text(port, "port"),
                             certificate(port),
+                            texts(port, "earlier_fingerprints"),
                             texts(port, "problems"),
                             texts(port, "restart_problems")));
         }

@@ -8,13 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.model.ClusterCertificates;
 import org.pdtoolkit.ctl.model.ClusterCertificates.Entry;
+import org.pdtoolkit.ctl.model.ClusterCertificates.Refusal;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
@@ -103,9 +103,11 @@ public final class CertsCommand implements TableView {
             json.put("expiring_issuer", certificate.expiringIssuer());
             json.put("status", status(entry));
             json.put("fingerprint", certificate.fingerprint());
-            Map<String, String> refusedBy = new TreeMap<>();
-            view.refusalsOf(entry).forEach(one -> refusedBy.put(one.member(), one.reason()));
-            json.put("refused_by", refusedBy);
+            List<Refusal> refusals = view.refusalsOf(entry);
+            json.put(
+                    "refused_by",
+                    refusals.stream().map(Refusal::member).distinct().sorted().toList());
+            json.put("refusal_reasons", refusals.stream().map(Refusal::reason).distinct().toList());
             certificates.add(json);
         }
         return certificates;

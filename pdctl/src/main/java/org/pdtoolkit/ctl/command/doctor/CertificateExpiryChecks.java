@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.doctor;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.model.ClusterCertificates;
@@ -35,10 +36,19 @@ final class CertificateExpiryChecks {
         }
         view.problems().forEach(this::files);
         Instant now = cluster.connection().now();
-        refusals(
+        Map<Boolean, List<ClusterCertificates.Refusal>> byDisconnected =
                 view.refusals().stream()
                         .filter(one -> one.certificate().expires().isAfter(now))
-                        .toList());
+                        .collect(Collectors.partitioningBy(one -> one.dependents().isEmpty()));
+        refusals(
+                byDisconnected.get(false),
+                "restart nothing; first make that member accept the certificate,"
+                        + " or replace it. Open connections still work");
+        refusals(
+                byDisconnected.get(true),
+                "that client is not connected. If it is still needed, give it a"
+                        + " certificate that the members accept; otherwise it"
+                        + " leaves the list 25 hours after its last attempt");
         List<Entry> due =
                 view.entries().stream().filter(entry -> entry.certificate().isDue(now)).toList();
         due.stream().filter(entry -> entry.kind() != Kind.CLIENT).forEach(this::expiry);
@@ -58,14 +68,13 @@ final class CertificateExpiryChecks {
                         + (view.notSeen().isEmpty() ? "" : ", but not all were seen or checked"));
     }
 
-    private void refusals(List<ClusterCertificates.Refusal> all) {
+    private void refusals(List<ClusterCertificates.Refusal> all, String step) {
         if (!all.isEmpty()) {
             report.warning(
                     CHECK,
                     all.get(0).text()
                             + (all.size() > 1 ? "; and " + (all.size() - 1) + " more" : ""),
-                    "restart nothing; first make that member accept the certificate,"
-                            + " or replace it. Open connections still work",
+                    step,
                     commands.pdctl("certs"));
         }
     }

@@ -148,6 +148,7 @@ public final class CertificateEndpoints implements HttpEndpoints {
                     json.put("port", port);
                     json.put("certificate", toJson(certificate.summary(), certificate.name()));
                     json.put("chain", encode(certificate.chain()));
+                    json.put("earlier_fingerprints", certificate.earlier());
                     List<String> seen = port.equals("client") ? failedCalls.get() : List.of();
                     json.put(
                             "problems",
