@@ -13,7 +13,8 @@ import java.util.PriorityQueue;
  * <p>The delay between the repeats of one command doubles. A store's gRPC library buffers every
  * command, so repeats would keep a slow store from ever catching up. A command is therefore
  * repeated only if the store has executed a later one, or as the single probe of a store that has
- * executed none for a while. That time belongs to the store, and outlasts the operators.
+ * executed none for a while. That time belongs to the store, and outlasts the operators. A store's
+ * newest command has no later one to go by, so its first repeat needs no probe.
  */
 final class ResendQueue {
     private static final long FAST_MILLIS = 2_000;
@@ -36,6 +37,9 @@ final class ResendQueue {
     private static final class Progress {
         /** The highest number of a command that the store is known to have executed. */
         long executed;
+
+        /** The number of the last command that was not a repeat. */
+        long newest;
 
         /** The time of the last executed command or probe. */
         long at;
@@ -82,7 +86,9 @@ final class ResendQueue {
         }
         Progress store = progress(storeId);
         return now - before.at < before.delayMillis
-                || (store.executed < before.latest && now - store.at < store.probeMillis);
+                || (store.executed < before.latest
+                        && store.newest != before.latest
+                        && now - store.at < store.probeMillis);
     }
 
     private Progress progress(long storeId) {
@@ -119,6 +125,7 @@ final class ResendQueue {
         }
         commands++;
         long first = before == null ? commands : before.first;
+        store.newest = Math.max(store.newest, first);
         sent.put(
                 operator.regionId(),
                 new Sent(operator.currentStep(), storeId, now, delay, first, commands));

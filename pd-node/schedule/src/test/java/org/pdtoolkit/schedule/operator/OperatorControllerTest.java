@@ -641,4 +641,17 @@ class OperatorControllerTest {
         operators.tick();
         assertTrue(operators.takeCommands().size() > 40);
     }
+
+    @Test
+    void ignoredCommandsDoNotDelayTheRepeatOfANewOne() {
+        for (long id = 1; id <= 8; id++) {
+            operators.add(operator(region(id, "{1*,2,3}"), "x", lead(1, 2)));
+        }
+        secondsWithACommand(40);
+
+        operators.add(operator(region(9, "{1*,2,3}"), "x", lead(1, 2)));
+        operators.takeCommands();
+
+        assertEquals(List.of(2), secondsWithACommand(2));
+    }
 }
