@@ -120,16 +120,17 @@ public final class StoreDirectory {
                         });
     }
 
-    /** Fails with an {@link ApiException} while a store may exist without a record. */
-    public CompletableFuture<Void> requireAllRegistered() {
-        return cluster.query(
-                state -> {
-                    if (!state.recovery().unregistered().settled()
-                            || !state.recovery().unregistered().ids().isEmpty()) {
-                        throw new ApiException(ClusterErrors.STORES_UNSETTLED);
-                    }
-                    return null;
-                });
+    /** Fails with an {@link ApiException} while a TiFlash store may exist without a record. */
+    public CompletableFuture<Void> requireTiflashRegistered() {
+        return cluster.query(state -> state.recovery().unregistered().mayHideTiflash())
+                // The query fails while the leader loads its regions.
+                .exceptionally(loading -> cluster.records().get(KeyPath.RECOVERED) != null)
+                .thenAccept(
+                        hidden -> {
+                            if (hidden) {
+                                throw new ApiException(ClusterErrors.STORES_UNSETTLED);
+                            }
+                        });
     }
 
     /** Discards all heartbeats. Called when this member loses the leadership. */

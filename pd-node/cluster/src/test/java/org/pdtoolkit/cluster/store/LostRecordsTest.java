@@ -72,6 +72,18 @@ class LostRecordsTest {
     }
 
     @Test
+    void onlyAStoreWithoutVotersKeepsTheListFromTiflash() {
+        register(1);
+        recover();
+        report(2, "", "", LOST);
+        assertEquals(List.of(LOST), cluster.scheduling.recovery().unregistered().ids());
+        stores.requireTiflashRegistered().join();
+
+        stores.onUnregisteredHeartbeat(LOST + 1);
+        assertTrue(stores.requireTiflashRegistered().isCompletedExceptionally());
+    }
+
+    @Test
     void aStoreWithAnUnreadableRecordMayExist() {
         cluster.with(KeyPath.storePath(3), Bytes.utf8("?"));
         assertNull(stores.get(3));

@@ -1,6 +1,7 @@
 package org.pdtoolkit.pdapi.grpc;
 
 import com.google.protobuf.Message;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.pdtoolkit.cluster.region.RegionResponses;
 import org.pdtoolkit.net.port.RawBytesMarshaller;
 import org.pdtoolkit.pdapi.access.EndpointTable;
@@ -82,28 +84,27 @@ public final class PdCallTable {
     }
 
     /**
-     * Like {@link #unaryAsync}, for a call whose response TiFlash could misread. Its client ignores
-     * errors in the header, whereas TiKV reconnects or exits on a gRPC status.
+     * Like {@link #unaryAsync}, for a call that one kind of client must get another response to.
      *
-     * @param forTiflash the handler for the clients that {@link UserAgents#mayIgnoreHeaderErrors}
+     * @param selected one of the tests in {@link UserAgents}
      */
     public <Q extends Message, A extends Message> PdCallTable unaryByClient(
             MethodDescriptor<Q, A> method,
             Access access,
             Function<Q, ? extends CompletionStage<A>> handler,
-            Function<Q, ? extends CompletionStage<A>> forTiflash) {
+            Predicate<Metadata> selected,
+            Function<Q, ? extends CompletionStage<A>> forSelected) {
         ServerCallHandler<Q, A> usual =
                 ServerCalls.asyncUnaryCall(
                         UnaryCall.ofMessages(admission, method, access, handler));
-        ServerCallHandler<Q, A> tiflash =
+        ServerCallHandler<Q, A> other =
                 ServerCalls.asyncUnaryCall(
-                        UnaryCall.ofMessages(admission, method, access, forTiflash));
+                        UnaryCall.ofMessages(admission, method, access, forSelected));
         return addWithAccess(
                 method,
                 access,
                 (call, headers) ->
-                        (UserAgents.mayIgnoreHeaderErrors(headers) ? tiflash : usual)
-                                .startCall(call, headers));
+                        (selected.test(headers) ? other : usual).startCall(call, headers));
     }
 
     /**

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Classifies gRPC clients by the library that their user agent names first. */
-final class UserAgents {
+public final class UserAgents {
     private static final Metadata.Key<String> USER_AGENT =
             Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
     private static final Pattern LIBRARY = Pattern.compile("grpc-([a-z+]+)");
@@ -20,9 +20,19 @@ final class UserAgents {
      * Returns whether the client may take a response with an error in its header for a success, as
      * TiFlash's C++ client does. A client of an unknown gRPC library is assumed to do so.
      */
-    static boolean mayIgnoreHeaderErrors(Metadata headers) {
+    public static boolean mayIgnoreHeaderErrors(Metadata headers) {
+        String library = library(headers);
+        return !library.isEmpty() && !CHECKING.contains(library);
+    }
+
+    /** Returns whether the client is TiKV, or TiFlash's proxy, which is built from it. */
+    public static boolean isTikv(Metadata headers) {
+        return library(headers).equals("rust");
+    }
+
+    private static String library(Metadata headers) {
         String agent = headers.get(USER_AGENT);
         Matcher library = LIBRARY.matcher(agent == null ? "" : agent);
-        return library.find() && !CHECKING.contains(library.group(1));
+        return library.find() ? library.group(1) : "";
     }
 }

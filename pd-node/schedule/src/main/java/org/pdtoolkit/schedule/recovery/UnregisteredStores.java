@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -127,6 +128,16 @@ public final class UnregisteredStores {
     /** Returns false while the PD leader is too new to have heard from every running store. */
     public boolean settled() {
         return !recordsLost || cluster.now() - electedAt > Store.DISCONNECTED_MILLIS;
+    }
+
+    /** Returns whether a TiFlash store may be unregistered. A store that has voters is none. */
+    public boolean mayHideTiflash() {
+        return !settled()
+                || ids().stream()
+                        .map(cluster.regions()::onStore)
+                        .anyMatch(
+                                store ->
+                                        store.count(Part.LEADER) + store.count(Part.FOLLOWER) == 0);
     }
 
     /** Returns the stores in ascending order of id. */

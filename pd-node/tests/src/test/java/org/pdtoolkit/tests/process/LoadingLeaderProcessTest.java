@@ -9,6 +9,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
@@ -100,6 +102,32 @@ class LoadingLeaderProcessTest {
             MethodDescriptor<Q, ? extends Message> method,
             String request)
             throws IOException {
+        return call(pd, pd.channel(url), method, request);
+    }
+
+    private String callAs(
+            String userAgent,
+            PdEndpoints pd,
+            MethodDescriptor<? extends Message, ? extends Message> method)
+            throws IOException {
+        ManagedChannel channel =
+                ManagedChannelBuilder.forTarget(url.replace("http://", ""))
+                        .usePlaintext()
+                        .userAgent(userAgent)
+                        .build();
+        try {
+            return call(pd, channel, method, "");
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static <Q extends Message> String call(
+            PdEndpoints pd,
+            Channel channel,
+            MethodDescriptor<Q, ? extends Message> method,
+            String request)
+            throws IOException {
         Class<Q> type =
                 ((MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller())
                         .getMessageClass();
@@ -107,7 +135,7 @@ class LoadingLeaderProcessTest {
                 TextFormat.parse("header { cluster_id: " + pd.clusterId() + " } " + request, type);
         try {
             return ClientCalls.blockingUnaryCall(
-                            pd.channel(url),
+                            channel,
                             method,
                             CallOptions.DEFAULT.withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS),
                             message)
@@ -144,6 +172,12 @@ class LoadingLeaderProcessTest {
         assertResponds(pd, PDGrpc.getIsBootstrappedMethod(), "", "bootstrapped: true");
         assertResponds(pd, PDGrpc.getGetExternalTimestampMethod(), "", "cluster_id");
         assertResponds(pd, PDGrpc.getPutStoreMethod(), "", "UNAVAILABLE: not leader");
+        // TiKV would exit at PutStore, so it must wait at the call before.
+        assertEquals(
+                "UNAVAILABLE: not leader",
+                callAs("grpc-rust/0.10.4", pd, PDGrpc.getIsBootstrappedMethod()));
+        assertTrue(
+                callAs("grpc-c++/1.44.0", pd, PDGrpc.getGetAllStoresMethod()).contains("mock://1"));
         assertTrue(
                 TestHttp.plain().get(url + "/pd/api/v1/members").body().contains("leader_loading"));
         Pdctl.Output wait = Pdctl.inProcess(Map.of("PD_ADDR", url), "wait ready --wait 1s");

@@ -1,5 +1,6 @@
 package org.pdtoolkit.pdapi.grpc.store;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
@@ -10,6 +11,7 @@ import org.pdtoolkit.pdapi.grpc.Access;
 import org.pdtoolkit.pdapi.grpc.HeaderError;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.UserAgents;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.pdpb.BootstrapRequest;
@@ -43,14 +45,32 @@ public final class BootstrapCalls implements PdCalls {
 
     @Override
     public void addTo(PdCallTable table) {
-        table.unary(PDGrpc.getIsBootstrappedMethod(), Access.LEADER, this::isBootstrapped)
+        table.unaryByClient(
+                        PDGrpc.getIsBootstrappedMethod(),
+                        Access.LEADER,
+                        this::isBootstrapped,
+                        UserAgents::isTikv,
+                        this::isBootstrappedForTikv)
                 .unaryAsync(PDGrpc.getBootstrapMethod(), Access.LEADER, this::bootstrap);
     }
 
-    private IsBootstrappedResponse isBootstrapped(IsBootstrappedRequest request) {
-        return IsBootstrappedResponse.newBuilder()
-                .setBootstrapped(cluster.bootstrappedWithoutRegions())
-                .build();
+    private CompletionStage<IsBootstrappedResponse> isBootstrapped(IsBootstrappedRequest request) {
+        return CompletableFuture.completedFuture(
+                IsBootstrappedResponse.newBuilder()
+                        .setBootstrapped(cluster.bootstrappedWithoutRegions())
+                        .build());
+    }
+
+    /**
+     * Makes a starting TiKV wait until the leader has loaded its regions. TiKV repeats this call
+     * for minutes, but exits if its next one, PutStore, is refused for 10 s.
+     */
+    private CompletionStage<IsBootstrappedResponse> isBootstrappedForTikv(
+            IsBootstrappedRequest request) {
+        if (cluster.bootstrappedWithoutRegions() && !cluster.bootstrapped()) {
+            throw ErrorCatalogue.NOT_LEADER.status().asRuntimeException();
+        }
+        return isBootstrapped(request);
     }
 
     private CompletionStage<BootstrapResponse> bootstrap(BootstrapRequest request) {

@@ -13,6 +13,7 @@ import org.pdtoolkit.pdapi.grpc.CallSource;
 import org.pdtoolkit.pdapi.grpc.ErrorStyle;
 import org.pdtoolkit.pdapi.grpc.PdCallTable;
 import org.pdtoolkit.pdapi.grpc.PdCalls;
+import org.pdtoolkit.pdapi.grpc.UserAgents;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdScheduling;
 import org.pdtoolkit.schedule.region.RegionValidator;
@@ -72,6 +73,7 @@ public final class StoreCalls implements PdCalls {
                         PDGrpc.getGetAllStoresMethod(),
                         Access.BOOTSTRAPPED,
                         request -> CompletableFuture.completedFuture(allStores(request)),
+                        UserAgents::mayIgnoreHeaderErrors,
                         ErrorStyle.status(Status.Code.UNAVAILABLE).of(this::allStoresForTiflash))
                 .unaryWithSource(
                         PDGrpc.getPutStoreMethod(),
@@ -127,7 +129,7 @@ public final class StoreCalls implements PdCalls {
      * the list omits.
      */
     private CompletionStage<GetAllStoresResponse> allStoresForTiflash(GetAllStoresRequest request) {
-        return stores.requireAllRegistered().thenApply(done -> allStores(request));
+        return stores.requireTiflashRegistered().thenApply(done -> allStores(request));
     }
 
     private CompletionStage<PutStoreResponse> putStore(PutStoreRequest request) {
