@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Ports;
 
 /**
- * Runs the commands of the README in order, against the playground that they start.
+ * Runs the commands of the README and of the tour in order, against the playground that they start.
  *
  * <p>The commands run in a temporary copy of {@code scripts}, with links to the packaged jars. In
  * that copy {@code scripts/build} only records that it was called, because a build would replace
@@ -91,7 +91,11 @@ class ReadmeCommandsTest {
 
     @Test
     void everyCommandSucceeds() throws Exception {
-        List<String> commands = Documents.matches(COMMAND, Files.readString(Documents.README));
+        List<String> commands =
+                Documents.matches(
+                        COMMAND,
+                        Files.readString(Documents.README)
+                                + Files.readString(Documents.GUIDES.resolve("guides/tour.md")));
         assertTrue(commands.containsAll(HELP_ONLY.keySet()), "HELP_ONLY is stale: " + commands);
         assertTrue(commands.size() > 10, "found only " + commands);
         for (String command : commands) {
