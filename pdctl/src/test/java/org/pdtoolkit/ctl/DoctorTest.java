@@ -201,7 +201,8 @@ class DoctorTest extends DoctorFixture {
                 ("{'unreported':"
                                 + unreported
                                 + ",'holes':false,'complete':true,"
-                                + "'blocked':[],'waiting':[],'queued':[],'running':[]}")
+                                + "'blocked':[],'waiting':[],'queued':[],'running':[],"
+                                + "'deferred':[]}")
                         .replace(state + "':[]", state + "':[5]");
         if (!state.equals("unknown")) {
             responses.put("regions/repairs?examine=none", repairs);

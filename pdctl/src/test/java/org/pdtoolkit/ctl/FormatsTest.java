@@ -96,6 +96,7 @@ class FormatsTest {
                     [.regions[].epoch.version] | add      %        % 5
                     .regions[1].cpu                         %        % 1.50
                     .regions | map(.id)                   % jsonl  % 18446744073709551615~6
+                    .regions[] | select(.id == 6) | [{a: 1}, {a: 2}] % csv % a~1~2
                     [.regions[].end_key]                    % table  % 74E5~
                     .regions[] | select(.peers | length == 0) | .id %  % 6
                     .regions[] | select(any(.peers[]; .store_id == (1,7))) .epoch.version % raw % 2
@@ -132,7 +133,8 @@ class FormatsTest {
                 200,
                 """
                 [{"name":"=1+1","a":"@SUM(1)","b":"-3","c":-3,"d":"-x","e":"\\t=1","f":"\\"=1",\
-                "g":"a=b"}]""");
+                "g":"a=b"}]\
+                """);
 
         assertEquals(
                 "name,a,b,c,d,e,f,g\n'=1+1,'@SUM(1),-3,-3,'-x,'\t=1,\"'\"\"=1\",a=b\n",

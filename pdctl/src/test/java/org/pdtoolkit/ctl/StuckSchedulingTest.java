@@ -54,7 +54,8 @@ class StuckSchedulingTest {
                     "labels":[{"key":"zone","value":"z%1$s"},{"key":"host","value":"host-%1$s"}]},\
                     "status":{"leader_count":0,"capacity":"1GiB",\
                 "available":"1.5KiB","used_size":"2MiB",\
-                    "region_count":8}}"""
+                    "region_count":8}}\
+                """
                             .formatted(id, states[id - 1]);
             pages.put("store/" + id, store);
             pages.put(
@@ -218,7 +219,7 @@ class StuckSchedulingTest {
                 "regions/repairs?examine=all",
                 "{\"unreported\":%d,\"holes\":%s,\"complete\":true,\"queued\":[%s],"
                                 .formatted(unreported, holes, queued)
-                        + "\"blocked\":[],\"waiting\":[],\"running\":[]}");
+                        + "\"blocked\":[],\"waiting\":[],\"running\":[],\"deferred\":[9]}");
 
         assertTimesOut("idle", reason);
     }

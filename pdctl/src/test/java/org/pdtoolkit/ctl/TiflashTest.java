@@ -101,6 +101,8 @@ class TiflashTest {
         "4, <html>, 60, 7, cannot tell whether TiFlash store 5 takes queries",
         "4, , 9000, 0, warning: cannot tell whether TiFlash store 5 takes queries",
         "4 --allow-tiflash-outage, Ready, 60, 0, ''",
+        "4 --allow-unknown-tiflash, , 60, 0, warning: cannot tell whether TiFlash store 5",
+        "4 --allow-unknown-tiflash, Ready, 60, 7, it is Ready",
         "1, Ready, 60, 0, ''"
     })
     void aReplicaCountsOnlyIfItsStoreTakesQueries(
@@ -149,6 +151,21 @@ class TiflashTest {
         assertEquals(4, tikv.out().lines().count(), tikv.out() + tikv.err());
         assertTrue(tikv.out().startsWith("step,store_id,address,result,reason\n"), tikv.out());
         assertFalse(tikv.err().contains("TiFlash"), tikv.err());
+    }
+
+    @Test
+    void anUnreadableStatusIsNamedBeforeARestartAndEveryWaitCanAcceptIt() {
+        stores("Up", NOW, 60);
+        serve(API + "stores/maintenance", "{'stores':[]}");
+        String restart = "store restart 4 --dry-run --exec true";
+
+        Cli refused = run(restart);
+        assertEquals(7, refused.exit(), refused.err());
+        assertTrue(refused.err().contains(StoreReturn.UNKNOWN_HINT), refused.err());
+        for (String line : List.of(restart, "store maintenance end 4 --dry-run")) {
+            Cli accepted = run(line + " --allow-unknown-tiflash");
+            assertEquals(0, accepted.exit(), accepted.err());
+        }
     }
 
     @Test

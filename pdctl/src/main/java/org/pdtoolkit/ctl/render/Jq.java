@@ -68,10 +68,19 @@ final class Jq {
 
     /**
      * Returns the results as one value: the list of an iteration's results, however many there are,
-     * or else the only result.
+     * or else the only result. A single list of objects is a table already, also after an
+     * iteration.
      */
     Object whole(List<Object> results) {
-        return results.size() == 1 && !JqIteration.iterates(plain) ? results.get(0) : results;
+        return results.size() == 1 && (!JqIteration.iterates(plain) || isTable(results.get(0)))
+                ? results.get(0)
+                : results;
+    }
+
+    private static boolean isTable(Object result) {
+        return result instanceof List<?> rows
+                && !rows.isEmpty()
+                && rows.stream().allMatch(Map.class::isInstance);
     }
 
     /** Returns all results of the expression for a value. */

@@ -81,12 +81,22 @@ final class RegionDiagnosis {
         if (hasWork) {
             return RepairState.QUEUED;
         }
+        if (awaitsOnlyMaintenance()) {
+            return RepairState.DEFERRED;
+        }
         return !region.healthy()
                         || region.peers().stream().anyMatch(this::isAway)
                         || findings.stream()
                                 .anyMatch(one -> one.source().equals(RepairDiagnosis.SOURCE))
                 ? RepairState.WAITING
                 : RepairState.BLOCKED;
+    }
+
+    /** A misplaced leader that is not blocked waits for the end of a maintenance. */
+    private boolean awaitsOnlyMaintenance() {
+        return region.healthy()
+                && MissingPeer.of(state.cluster(), region).isEmpty()
+                && findings.stream().anyMatch(one -> one.cause() == Finding.Cause.LEADER_MISPLACED);
     }
 
     /** Returns whether an operator runs that is no mere leader transfer, and keeps no down peer. */

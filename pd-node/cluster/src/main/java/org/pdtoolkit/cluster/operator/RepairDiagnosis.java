@@ -258,10 +258,11 @@ final class RepairDiagnosis {
         String text =
                 "the placement rules want the leader on %s, which cannot take it now"
                         .formatted(ReasonText.stores(wanted));
+        Finding finding = Finding.of(SOURCE, Cause.LEADER_MISPLACED, text).onStore(wanted.get(0));
         return List.of(
-                Finding.of(SOURCE, Cause.LEADER_MISPLACED, text)
-                        .onStore(wanted.get(0))
-                        .blocks(
+                wanted.stream().anyMatch(id -> cluster.assess(id).is(State.MAINTENANCE))
+                        ? finding.withStep("wait for the end of the store's maintenance", false)
+                        : finding.blocks(
                                 "end the store's eviction or fault: pdctl explain store "
                                         + Long.toUnsignedString(wanted.get(0))));
     }

@@ -8,5 +8,7 @@ public enum RepairState {
     WAITING,
     /** The checkers create an operator as soon as the limits allow. */
     QUEUED,
-    RUNNING
+    RUNNING,
+    /** Only the leader is misplaced, and returns when a store maintenance ends. */
+    DEFERRED
 }

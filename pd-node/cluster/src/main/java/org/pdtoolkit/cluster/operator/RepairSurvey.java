@@ -97,7 +97,9 @@ public final class RepairSurvey {
                 .thenCompose(this::diagnose)
                 .thenCompose(
                         done ->
-                                scope == Scope.ALL && repairs.isEmpty()
+                                scope == Scope.ALL
+                                                && Set.of(RepairState.DEFERRED)
+                                                        .containsAll(repairs.keySet())
                                         ? cluster.inSteps(this::checkSome)
                                         : CompletableFuture.completedFuture(null))
                 .thenApply(done -> new Result(unreported, holes, complete, repairs));

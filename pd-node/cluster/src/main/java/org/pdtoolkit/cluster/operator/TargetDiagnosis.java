@@ -73,7 +73,7 @@ final class TargetDiagnosis {
                             }
                         });
         if (candidates.isEmpty()) {
-            return List.of(tooFewStores());
+            return List.of(isCrowded() ? crowded() : tooFewStores());
         }
         List<Finding> found = new ArrayList<>();
         candidates.forEach((reason, stores) -> found.add(rejected(reason, stores)));
@@ -123,6 +123,33 @@ final class TargetDiagnosis {
 
     private boolean matches(Store store) {
         return store != null && store.up() && (!ruled || rule.allows(store));
+    }
+
+    /** Returns whether the peer is to leave only because it shares a location with another. */
+    private boolean isCrowded() {
+        Store store = cluster.stores().get(peer.replaces());
+        return store != null
+                && store.up()
+                && cluster.assess(store).connected()
+                && rule.isolates()
+                && Replicas.fit(cluster, region).rules().stream()
+                        .anyMatch(
+                                served ->
+                                        served.stores().contains(store)
+                                                && !served.isolated().contains(store));
+    }
+
+    private Finding crowded() {
+        return finding(
+                        Cause.ISOLATION,
+                        "two replicas are in one %s, against the isolation-level of %s",
+                        rule.isolationLevel(),
+                        policy())
+                .blocks(
+                        step(
+                                "add a store in an unused "
+                                        + rule.isolationLevel()
+                                        + RuleOwner.alternative(rule)));
     }
 
     private Finding tooFewStores() {

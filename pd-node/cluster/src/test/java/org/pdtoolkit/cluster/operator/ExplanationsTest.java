@@ -487,6 +487,32 @@ class ExplanationsTest {
                 .repairs();
     }
 
+    @Test
+    void aLeaderThatAMaintenanceKeepsAwayIsNoDueRepair() {
+        Rule leader =
+                Rule.of("pd", "leader", Rule.Role.LEADER, 1)
+                        .withConstraints(LabelConstraint.in("zone", "z2"));
+        Rule others = Rule.of("pd", "default", Rule.Role.VOTER, 2);
+        cluster.rules(
+                cluster.rules().with(Map.of(leader.key(), leader, others.key(), others), Map.of()));
+        assertEquals(Map.of(RepairState.QUEUED, List.of(100L)), repairs(RepairSurvey.Scope.ALL));
+
+        long now = cluster.unixMillis();
+        state.maintenance().set(2, new Maintenance(now, now + 60 * MINUTE, "admin", 0));
+        assertEquals(Map.of(RepairState.DEFERRED, List.of(100L)), repairs(RepairSurvey.Scope.ALL));
+    }
+
+    @Test
+    void aBrokenIsolationLevelIsNamedAlsoWithoutAFreeStore() {
+        offline(3);
+        region(100, "1 2 4");
+        Rule rule =
+                Rule.of("pd", "default", Rule.Role.VOTER, 3)
+                        .withReplicas(3, List.of("zone"), "zone");
+        cluster.rules(cluster.rules().with(Map.of(rule.key(), rule), Map.of()));
+        assertTrue(regionText().contains("add a store in an unused zone"), regionText());
+    }
+
     private void reportDown(long store, long seconds) {
         Region region = cluster.regions().get(100);
         cluster.regions()

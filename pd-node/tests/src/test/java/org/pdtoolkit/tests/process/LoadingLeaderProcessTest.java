@@ -180,6 +180,7 @@ class LoadingLeaderProcessTest {
                 callAs("grpc-c++/1.44.0", pd, PDGrpc.getGetAllStoresMethod()).contains("mock://1"));
         assertTrue(
                 TestHttp.plain().get(url + "/pd/api/v1/members").body().contains("leader_loading"));
+        assertEquals(0, Pdctl.inProcess(Map.of("PD_ADDR", url), "tso now").exitCode());
         Pdctl.Output wait = Pdctl.inProcess(Map.of("PD_ADDR", url), "wait ready --wait 1s");
         assertTrue(wait.exitCode() != 0 && wait.err().contains("loading its regions"), wait.err());
     }

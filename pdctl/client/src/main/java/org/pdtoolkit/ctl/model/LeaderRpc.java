@@ -23,7 +23,7 @@ public final class LeaderRpc {
     public static ProtoMessage call(
             PdClient client, String what, String method, ProtoMessage request) {
         Response listed = client.get("get the leader", Members.PATH);
-        Members members = Members.parse(listed.body());
+        Members members = Members.withLoadingLeader(listed.body());
         Endpoint leader = leader(members, what);
         // The caller id distinguishes pdctl from a store, from which PD may withhold the GC state.
         long clusterId = Long.parseUnsignedLong(members.clusterId());

@@ -76,8 +76,17 @@ public record Members(String clusterId, List<Member> members, String leader, Str
         return of(Json.parse(body));
     }
 
+    /** Like {@link #parse}, but also names a leader that still loads its regions. */
+    public static Members withLoadingLeader(String body) {
+        return of(Json.parse(body), true);
+    }
+
     /** Like {@link #parse}, for a response that is already JSON values. */
     public static Members of(Object tree) {
+        return of(tree, false);
+    }
+
+    private static Members of(Object tree, boolean loadingCounts) {
         List<Member> members = new ArrayList<>();
         // PD omits the list, together with the leader, while it starts.
         boolean hasLeader = Json.field(tree, "leader") != null;
@@ -88,7 +97,7 @@ public record Members(String clusterId, List<Member> members, String leader, Str
         return new Members(
                 Json.text(Json.field(tree, "header"), "cluster_id"),
                 members,
-                Json.field(tree, "leader_loading") == null
+                loadingCounts || Json.field(tree, "leader_loading") == null
                         ? Json.text(Json.field(tree, "leader"), "name")
                         : "",
                 Json.text(Json.field(tree, "etcd_leader"), "name"));

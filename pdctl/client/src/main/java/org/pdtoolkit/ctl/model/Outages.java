@@ -64,6 +64,7 @@ public final class Outages {
     private StoreLiveness firstStores;
 
     private long firstReadMillis;
+    private boolean acceptsUnknown;
 
     public Outages(PdClient client) {
         this.client = client;
@@ -72,6 +73,12 @@ public final class Outages {
     /** Sets the listener for one-line notes about waits and long scans. */
     public Outages onProgress(Consumer<String> listener) {
         progress = listener;
+        return this;
+    }
+
+    /** Sets whether a TiFlash store counts as a replica if its status cannot be read. */
+    public Outages acceptingUnknownTiflash(boolean accept) {
+        acceptsUnknown = accept;
         return this;
     }
 
@@ -197,7 +204,9 @@ public final class Outages {
         for (int i = 0; i < others.size(); i++) {
             TiflashStatus status = statuses.get(i);
             long uptime = others.get(i).lastHeartbeatMillis() / 1_000 - others.get(i).startTime();
-            if (!status.known() && uptime > TIFLASH_START_SECONDS) {
+            if (!status.known() && acceptsUnknown) {
+                warned = warned.withWarning(status.problem());
+            } else if (!status.known() && uptime > TIFLASH_START_SECONDS) {
                 warned =
                         warned.withWarning(
                                 status.problem() + "; it counts, as it started long ago");

@@ -33,7 +33,8 @@ public record RegionRepairs(
         BLOCKED,
         WAITING,
         QUEUED,
-        RUNNING
+        RUNNING,
+        DEFERRED
     }
 
     /**
@@ -84,6 +85,14 @@ public record RegionRepairs(
     /** Returns the regions that need repair, the worst first. */
     public List<Long> all() {
         return regions.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Like {@link #all}, without the regions in some states. */
+    public List<Long> except(State... states) {
+        return regions.entrySet().stream()
+                .filter(entry -> !List.of(states).contains(entry.getKey()))
+                .flatMap(entry -> entry.getValue().stream())
+                .toList();
     }
 
     /** Describes the regions that have not reported. */

@@ -3,6 +3,9 @@ package org.pdtoolkit.ctl.model;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
@@ -13,6 +16,12 @@ import org.pdtoolkit.ctl.client.PdClient;
  * after the new start time was seen. No clock of one host is compared with that of another.
  */
 public final class StoreReturn {
+    /** The flag with which a TiFlash store counts as back if its status cannot be read. */
+    public static final String ACCEPTING_FLAG = "--allow-unknown-tiflash";
+
+    public static final String UNKNOWN_HINT =
+            "open TiFlash's status port to this host, or pass " + ACCEPTING_FLAG;
+
     private record Sighting(long startTime, long lastHeartbeat) {}
 
     private final PdClient client;
@@ -43,6 +52,22 @@ public final class StoreReturn {
     public StoreReturn acceptingUnknownTiflash(boolean accept) {
         acceptsUnknown = accept;
         return this;
+    }
+
+    /**
+     * Refuses the restart of running TiFlash stores whose return could not be seen.
+     *
+     * @throws CtlException with {@link ExitCode#REFUSED}
+     */
+    public static void requireObservable(PdClient client, List<StoreStatus> stores) {
+        List<StoreStatus> tiflash =
+                stores.stream().filter(one -> one.info().tiflash() && !one.isSilent()).toList();
+        for (TiflashStatus status :
+                ParallelReads.map(tiflash, one -> TiflashStatus.read(client.connection(), one))) {
+            if (!status.known()) {
+                throw new CtlException(ExitCode.REFUSED, status.problem(), UNKNOWN_HINT);
+            }
+        }
     }
 
     /** Returns why the first store is not back, or an empty string if all are. */

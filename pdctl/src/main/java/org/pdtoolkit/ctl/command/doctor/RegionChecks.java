@@ -235,6 +235,12 @@ final class RegionChecks {
                     "PD does not replace a peer that lags; check the load and the"
                             + " network of its store",
                     commands.pdctl("region --check pending-peer"));
+        } else if (repairs.except(State.DEFERRED).isEmpty()) {
+            report.warning(
+                    REPLICAS,
+                    finding,
+                    "their leaders return when the maintenance ends",
+                    commands.pdctl("store maintenance"));
         } else if (repairs.in(State.BLOCKED).isEmpty() && repairs.in(State.WAITING).isEmpty()) {
             String which = repairs.complete() ? "them" : "the first " + worstFirst.size();
             report.warning(

@@ -17,7 +17,7 @@ import org.pdtoolkit.ctl.model.UnregisteredStores;
 /** {@code wait restart}: waits until a store has a new start time and has caught up. */
 final class RestartWait {
     private static final String PREVIOUS = "--previous-start";
-    private static final String ANY_TIFLASH = "--allow-tiflash-outage";
+
     private static final String EXAMPLE = "pdctl wait restart 3 --previous-start 1767225600";
 
     private final long store;
@@ -43,7 +43,9 @@ final class RestartWait {
                         "SECONDS",
                         "the store's start_timestamp before the restart",
                         CompletionSource.NOW)
-                .flag(ANY_TIFLASH, "count a TiFlash as back if its status cannot be read")
+                .flag(
+                        StoreReturn.ACCEPTING_FLAG,
+                        "go by heartbeats if TiFlash's status is unreadable")
                 .about(
                         "The store must have another start time than before, and then send a"
                                 + " heartbeat. The earlier start time is by default the one"
@@ -64,14 +66,14 @@ final class RestartWait {
                 new RestartWait(
                         id,
                         previous == null ? null : Long.valueOf(previous),
-                        call.flag(ANY_TIFLASH));
+                        call.flag(StoreReturn.ACCEPTING_FLAG));
         try {
             WaitCommand.await(call, wait::missing);
         } catch (CtlException e) {
             if (e.exit() == ExitCode.UNKNOWN_OUTCOME
                     && wait.condition != null
                     && wait.condition.cannotTell()) {
-                throw e.withHint("open TiFlash's status port to this host, or pass " + ANY_TIFLASH);
+                throw e.withHint(StoreReturn.UNKNOWN_HINT);
             }
             throw e.exit() == ExitCode.UNKNOWN_OUTCOME && previous == null
                     ? e.withHint(

@@ -19,6 +19,7 @@ import org.pdtoolkit.ctl.model.Explanation.Finding;
 import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.RegionRepairs;
+import org.pdtoolkit.ctl.model.RegionRepairs.State;
 import org.pdtoolkit.ctl.model.SchedulingBlock;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreStatus;
@@ -38,6 +39,7 @@ final class SchedulingWaits {
     private String diagnosis = "";
     private long diagnosedAt;
     private long leftBefore = -1;
+    private boolean ignoresBlocked;
     private boolean guessed;
 
     static CommandNode idleNode() {
@@ -187,8 +189,12 @@ final class SchedulingWaits {
         return whyNotRepaired(client, busy);
     }
 
-    /** Returns why a region needs repair, whatever operators run, or an empty string. */
+    /**
+     * Returns why a region needs repair, whatever operators run, or an empty string. A region that
+     * has all its peers does not count if PD cannot place them better.
+     */
     String whyNotRepaired(PdClient client) {
+        ignoresBlocked = true;
         return whyNotRepaired(client, 0);
     }
 
@@ -227,7 +233,10 @@ final class SchedulingWaits {
     private String pendingRepair(PdClient client, List<Finding> stops) {
         RegionRepairs repairs = RegionRepairs.read(client, "all");
         guessed = repairs.guessed();
-        List<Long> due = repairs.all();
+        List<Long> due =
+                ignoresBlocked
+                        ? repairs.except(State.DEFERRED, State.BLOCKED)
+                        : repairs.except(State.DEFERRED);
         if (!due.isEmpty()) {
             return (repairs.complete() ? "" : "at least ")
                     + Words.count(due.size(), "region")
@@ -241,7 +250,7 @@ final class SchedulingWaits {
         if (repairs.unreported() > 0) {
             return repairs.unreportedText();
         }
-        return guessed
+        return guessed || !repairs.in(State.BLOCKED).isEmpty()
                 ? inLists(client, stops)
                 : repairs.holes() ? "no region covers some keys" : "";
     }

@@ -183,7 +183,7 @@ public final class OperatorCommand {
         Object report =
                 call.isDryRun()
                         ? null
-                        : Cancellation.orElse(() -> call.client().validate(write), null);
+                        : Cancellation.orElse(() -> call.failFastClient().validate(write), null);
         WriteResults.show(call, Confirmation.send(call, write));
         Json.list(report, "warnings")
                 .forEach(warning -> call.session().console().note("warning: " + warning));

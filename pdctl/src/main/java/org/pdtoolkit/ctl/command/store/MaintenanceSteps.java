@@ -93,7 +93,7 @@ final class MaintenanceSteps {
 
     /** Adds the flags that accept a consequence of the stop. */
     static CommandNode addFlags(CommandNode command) {
-        return StoreSelection.addTiflashFlag(command)
+        return StoreSelection.addTiflashFlags(command)
                 .flag(ALLOW_ASYNC, "let dr-auto-sync change to async, not stall");
     }
 
@@ -137,7 +137,7 @@ final class MaintenanceSteps {
      * @param confirm whether to wait for a new heartbeat of the stores that keep the quorums
      */
     OutageVerdict check(List<Long> stores, boolean confirm) {
-        Outages outages = new Outages(client).onProgress(progress);
+        Outages outages = outages().onProgress(progress);
         if (!maintenance.isNative()) {
             outages.mayStop(
                     maintenance.list().keySet().stream()
@@ -166,6 +166,11 @@ final class MaintenanceSteps {
         return verdict;
     }
 
+    private Outages outages() {
+        return new Outages(client)
+                .acceptingUnknownTiflash(StoreSelection.acceptsUnknownTiflash(call));
+    }
+
     boolean allowsAsync() {
         return call.flag(ALLOW_ASYNC) && maintenance.isNative();
     }
@@ -180,7 +185,7 @@ final class MaintenanceSteps {
     private String whyNotReady(List<Long> stores) {
         String leaders = maintenance.whyLeadersRemain(stores);
         return leaders.isEmpty() && allowsAsync()
-                ? new Outages(client).okToStopNow(stores, StoreSelection.accepted(call)).reasons()
+                ? outages().okToStopNow(stores, StoreSelection.accepted(call)).reasons()
                 : leaders;
     }
 
@@ -345,12 +350,22 @@ final class MaintenanceSteps {
                 .forEach(entry -> own.put(entry.store(), entry.who()));
     }
 
-    /** Waits until the stores run and have caught up. See {@link StoreReturn}. */
-    void awaitReturn(List<Long> stores, Map<Long, Long> previousStarts) {
-        await(
+    /**
+     * Waits until the stores run and have caught up. See {@link StoreReturn}.
+     *
+     * @param hint the next step after a timeout, unless a TiFlash status was unreadable
+     */
+    void awaitReturn(List<Long> stores, Map<Long, Long> previousStarts, String hint) {
+        StoreReturn back =
                 new StoreReturn(client, maintenance, stores, previousStarts)
-                                .acceptingUnknownTiflash(call.flag(StoreSelection.ALLOW_TIFLASH))
-                        ::missing);
+                        .acceptingUnknownTiflash(StoreSelection.acceptsUnknownTiflash(call));
+        try {
+            await(back::missing);
+        } catch (CtlException e) {
+            throw e.exit() == ExitCode.UNKNOWN_OUTCOME
+                    ? e.withHint(back.cannotTell() ? StoreReturn.UNKNOWN_HINT : hint)
+                    : e;
+        }
     }
 
     void end(List<Long> stores) {

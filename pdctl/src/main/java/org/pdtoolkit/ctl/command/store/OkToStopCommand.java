@@ -36,7 +36,7 @@ final class OkToStopCommand {
                                 OkToStopCommand::run)
                         .readsBundle()
                         .schema("store ok-to-stop");
-        return StoreSelection.addTiflashFlag(StoreSelection.addTo(node))
+        return StoreSelection.addTiflashFlags(StoreSelection.addTo(node))
                 .flag(NO_WAIT, "do not wait; may miss a failure of the last 15 s")
                 .about(
                         "Exits with 0 if the stores may stop together. Otherwise names the regions"
@@ -56,7 +56,10 @@ final class OkToStopCommand {
     private static void run(Invocation call) {
         List<Long> stores = StoreSelection.read(call, EXAMPLE);
         boolean twoSites = ReplicationStatus.read(call.client()).mode().enabled();
-        Outages outages = new Outages(call.client(SCAN_TIMEOUT)).onProgress(call::note);
+        Outages outages =
+                new Outages(call.client(SCAN_TIMEOUT))
+                        .onProgress(call::note)
+                        .acceptingUnknownTiflash(StoreSelection.acceptsUnknownTiflash(call));
         Cause[] accepted = StoreSelection.accepted(call);
         OutageVerdict verdict =
                 call.flag(NO_WAIT)

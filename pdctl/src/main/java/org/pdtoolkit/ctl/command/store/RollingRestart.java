@@ -147,17 +147,10 @@ final class RollingRestart {
             progress(names(stores) + ": running the command");
             execute(stores);
         }
-        try {
-            steps.awaitReturn(ids(group), previousStarts);
-        } catch (CtlException e) {
-            throw e.exit() == ExitCode.UNKNOWN_OUTCOME
-                    ? e.withHint(
-                            "check the store's log and that the command"
-                                    + " restarts this store, or raise --wait. "
-                                    + StoreSelection.ALLOW_TIFLASH
-                                    + " accepts a TiFlash whose status cannot be read")
-                    : e;
-        }
+        steps.awaitReturn(
+                ids(group),
+                previousStarts,
+                "check the store's log and that the command restarts this store, or raise --wait");
         steps.end(ids(group));
     }
 

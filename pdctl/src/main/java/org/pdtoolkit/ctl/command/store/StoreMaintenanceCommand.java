@@ -13,7 +13,6 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ShutdownGuard;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
@@ -85,7 +84,8 @@ final class StoreMaintenanceCommand {
                                 "end", "Returns stores to service.", StoreMaintenanceCommand::end)
                         .needsCluster()
                         .schema("success");
-        return Poller.withLimit(StoreSelection.addTo(node), WAIT)
+        StoreSelection.addUnknownTiflashFlag(StoreSelection.addTo(node));
+        return Poller.withLimit(node, WAIT)
                 .flag(FORCE, "also end another user's exclusive maintenance, or that of a restart")
                 .flag(NOW, "do not wait, for example for a store that will not come back")
                 .about(
@@ -262,7 +262,12 @@ final class StoreMaintenanceCommand {
                         .filter(id -> stores.containsKey(id) && !stores.get(id).isTombstone())
                         .toList();
         if (!call.flag(NOW)) {
-            awaitReturn(steps, present);
+            steps.awaitReturn(
+                    present,
+                    Map.of(),
+                    "the maintenance continues. Start the store and run the command"
+                            + " again, or stop waiting with: "
+                            + steps.command("store maintenance end --now", present));
         }
         // A maintenance that another user has begun during the wait is not the one to end.
         steps.end(
@@ -282,18 +287,5 @@ final class StoreMaintenanceCommand {
             steps.awaitSync();
         }
         call.success(Map.of("store_ids", ids.stream().map(StoreStatus::json).toList()));
-    }
-
-    private static void awaitReturn(MaintenanceSteps steps, List<Long> ids) {
-        try {
-            steps.awaitReturn(ids, Map.of());
-        } catch (CtlException e) {
-            throw e.exit() != ExitCode.UNKNOWN_OUTCOME
-                    ? e
-                    : e.withHint(
-                            "the maintenance continues. Start the store and run the command"
-                                    + " again, or stop waiting with: "
-                                    + steps.command("store maintenance end --now", ids));
-        }
     }
 }

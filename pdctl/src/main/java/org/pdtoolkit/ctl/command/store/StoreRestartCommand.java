@@ -17,6 +17,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ShutdownGuard;
 import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.StoreReturn;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
 
@@ -91,6 +92,11 @@ final class StoreRestartCommand {
                         .note(
                                 "warning: the command runs for both TiKV and TiFlash; use"
                                         + " $STORE_ENGINE in it, or --label engine=tikv");
+            }
+            if (!StoreSelection.acceptsUnknownTiflash(call)) {
+                StoreReturn.requireObservable(
+                        call.client(),
+                        stores.stream().filter(one -> !journal.hasExecuted(one)).toList());
             }
             if (call.isDryRun()) {
                 restart.preview(groups);
@@ -201,7 +207,11 @@ final class StoreRestartCommand {
                 command.append(' ').append(option).append(' ').append(ShellCommands.quoted(value));
             }
         }
-        for (String flag : List.of(StoreSelection.ALLOW_TIFLASH, MaintenanceSteps.ALLOW_ASYNC)) {
+        for (String flag :
+                List.of(
+                        StoreSelection.ALLOW_TIFLASH,
+                        StoreSelection.UNKNOWN_TIFLASH,
+                        MaintenanceSteps.ALLOW_ASYNC)) {
             command.append(call.flag(flag) ? " " + flag : "");
         }
         return command.toString();

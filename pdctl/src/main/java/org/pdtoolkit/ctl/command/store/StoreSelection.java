@@ -11,6 +11,7 @@ import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.Outages;
+import org.pdtoolkit.ctl.model.StoreReturn;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.outage.Cause;
 import org.pdtoolkit.schedule.store.StoreInfo;
@@ -19,6 +20,7 @@ import org.pdtoolkit.schedule.store.StoreInfo;
 final class StoreSelection {
     static final String LABEL = "--label";
     static final String ALLOW_TIFLASH = "--allow-tiflash-outage";
+    static final String UNKNOWN_TIFLASH = StoreReturn.ACCEPTING_FLAG;
 
     private StoreSelection() {}
 
@@ -28,9 +30,19 @@ final class StoreSelection {
                 .option(LABEL, "KEY=VALUE", "add stores by label; K=V,K=V requires both");
     }
 
-    /** Adds the flag that accepts the loss of the last TiFlash replica. */
-    static CommandNode addTiflashFlag(CommandNode command) {
-        return command.flag(ALLOW_TIFLASH, "accept that regions lose their last TiFlash replica");
+    /** Adds the flags that accept the loss of the last TiFlash replica, and an unread status. */
+    static CommandNode addTiflashFlags(CommandNode command) {
+        return addUnknownTiflashFlag(command)
+                .flag(ALLOW_TIFLASH, "accept that regions lose their last TiFlash replica");
+    }
+
+    static CommandNode addUnknownTiflashFlag(CommandNode command) {
+        return command.flag(UNKNOWN_TIFLASH, "go by heartbeats if TiFlash's status is unreadable");
+    }
+
+    /** Returns whether a TiFlash store counts as running if its status cannot be read. */
+    static boolean acceptsUnknownTiflash(Invocation call) {
+        return call.flag(UNKNOWN_TIFLASH) || call.flag(ALLOW_TIFLASH);
     }
 
     /** Returns the causes that the user accepts, for {@link Outages#okToStop}. */

@@ -54,7 +54,8 @@ class BalanceWaitTest {
                     """
                     {'store':{'id':%d,'state_name':'%s','labels':[{'key':'zone','value':'%s'}]},
                     'status':{'capacity':'1TiB','available':'900GiB','region_count':%d,
-                    'region_size':%d,'region_score':%5$d,'leader_weight':1,'leader_score':%s}}"""
+                    'region_size':%d,'region_score':%5$d,'leader_weight':1,'leader_score':%s}}\
+                    """
                             .formatted(
                                     all.size() + 1,
                                     parts.length > 4 ? parts[3] : "Up",
@@ -80,6 +81,18 @@ class BalanceWaitTest {
                                     "",
                                     Duration.ofSeconds(30))));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, ''", "1, 1 region has a miss-peer"})
+    void aRepairThatPdCannotMakeCountsOnlyIfAPeerIsMissing(int missing, String reason) {
+        stores("a:45 b:45 c:45");
+        pages.put(
+                "regions/repairs?examine=all",
+                "{'unreported':0,'holes':false,'complete':true,'blocked':[7],"
+                        + "'waiting':[],'queued':[],'running':[],'deferred':[]}");
+        pages.put("regions/check/miss-peer", "{'count':" + missing + "}");
+        assertEquals(reason, after(0));
     }
 
     @Test
