@@ -44,6 +44,27 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <!-- Shares the generator and the oracle of layouts with the benchmarks in pd-tools. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven resolves the test jar even in a build without tests. -->
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <!-- A build that skips tests produces no test jars, so it must not depend on one. -->
     <profile>

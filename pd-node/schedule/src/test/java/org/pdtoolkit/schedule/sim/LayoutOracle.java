@@ -13,8 +13,8 @@ import java.util.TreeMap;
  *
  * @param labels the labels of each store
  */
-record LayoutOracle(Map<Long, Map<String, String>> labels, List<Need> needs) {
-    static final List<String> LOCATION = List.of("zone", "rack", "host");
+public record LayoutOracle(Map<Long, Map<String, String>> labels, List<Need> needs) {
+    public static final List<String> LOCATION = List.of("zone", "rack", "host");
 
     /**
      * A placement rule.
@@ -22,19 +22,19 @@ record LayoutOracle(Map<Long, Map<String, String>> labels, List<Need> needs) {
      * @param key the label of its constraint; empty for none
      * @param level its isolation level; empty for none
      */
-    record Need(String role, int count, String key, List<String> values, String level) {
+    public record Need(String role, int count, String key, List<String> values, String level) {
         boolean learner() {
             return role.equals("learner");
         }
     }
 
     /** The stores of a region, each with whether its peer is a learner, and the leader's store. */
-    record Layout(Map<Long, Boolean> learners, long leader) {
-        Layout ledBy(long store) {
+    public record Layout(Map<Long, Boolean> learners, long leader) {
+        public Layout ledBy(long store) {
             return new Layout(learners, store);
         }
 
-        Layout without(Set<Long> stores) {
+        public Layout without(Set<Long> stores) {
             Map<Long, Boolean> rest = new TreeMap<>(learners);
             rest.keySet().removeAll(stores);
             return new Layout(rest, leader);
@@ -42,7 +42,7 @@ record LayoutOracle(Map<Long, Map<String, String>> labels, List<Need> needs) {
     }
 
     /** Returns the missing voters and learners, wrong roles, leader's faults and extra peers. */
-    int[] distance(Layout layout) {
+    public int[] distance(Layout layout) {
         return best(layout, new ArrayList<>(layout.learners().keySet()), emptyAssignment(), 0);
     }
 
@@ -121,7 +121,7 @@ record LayoutOracle(Map<Long, Map<String, String>> labels, List<Need> needs) {
      *
      * @param evicted a store that must not have the leader, or 0
      */
-    Layout anyValid(List<Long> stores, long evicted) {
+    public Layout anyValid(List<Long> stores, long evicted) {
         return complete(stores, emptyAssignment(), 0, 0, evicted);
     }
 

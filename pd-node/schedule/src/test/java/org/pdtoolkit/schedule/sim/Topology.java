@@ -13,13 +13,13 @@ import org.pdtoolkit.schedule.sim.LayoutOracle.Layout;
 import org.pdtoolkit.schedule.sim.LayoutOracle.Need;
 
 /** Generates stores in zones, racks and hosts, and the placement rules of real deployments. */
-final class Topology {
-    final Map<Long, Map<String, String>> labels = new TreeMap<>();
+public final class Topology {
+    public final Map<Long, Map<String, String>> labels = new TreeMap<>();
     private final SplittableRandom random;
     private final int zones;
     private final int tiflash;
 
-    Topology(SplittableRandom random) {
+    public Topology(SplittableRandom random) {
         this.random = random;
         zones = 2 + random.nextInt(3);
         tiflash = random.nextInt(3);
@@ -40,7 +40,7 @@ final class Topology {
     }
 
     /** Returns an oracle for a random rule set, which these stores may or may not satisfy. */
-    LayoutOracle rules() {
+    public LayoutOracle rules() {
         List<Need> needs = new ArrayList<>(policy());
         if (tiflash > 0 && random.nextBoolean()) {
             needs.add(need("learner", 1 + random.nextInt(tiflash), "engine", "tiflash"));
@@ -99,7 +99,7 @@ final class Topology {
     }
 
     /** Returns a valid layout, or half of the time one from before the rules were set. */
-    Layout layout(LayoutOracle oracle) {
+    public Layout layout(LayoutOracle oracle) {
         List<Long> stores = new ArrayList<>(labels.keySet());
         Collections.shuffle(stores, new Random(random.nextLong()));
         Layout valid = random.nextBoolean() ? oracle.anyValid(stores, 0) : null;

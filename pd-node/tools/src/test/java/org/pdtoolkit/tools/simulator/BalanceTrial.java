@@ -58,6 +58,9 @@ final class BalanceTrial implements SimCluster.Pd {
 
     final Map<SimRegion, Double> writes = new LinkedHashMap<>();
 
+    /** Called before each region heartbeat, when PD does not know its content yet. */
+    Consumer<SimRegion> beforeHeartbeat = region -> {};
+
     /** Called for each region heartbeat. */
     Consumer<SimRegion> onHeartbeat = region -> {};
 
@@ -192,7 +195,7 @@ final class BalanceTrial implements SimCluster.Pd {
     }
 
     /** Returns region boundaries that include those of the default keyspace, which PD requires. */
-    private static List<ByteString> boundaries(int count) {
+    static List<ByteString> boundaries(int count) {
         List<ByteString> keys = new ArrayList<>();
         for (int i = 0; i < count - 4; i++) {
             keys.add(KeyFormat.DECIMAL.boundary(i, count));
@@ -320,6 +323,7 @@ final class BalanceTrial implements SimCluster.Pd {
             countedMoves = cluster.stats.peersAdded;
             onMove.accept(region);
         }
+        beforeHeartbeat.accept(region);
         boolean sent = pd.report(region);
         if (sent) {
             onHeartbeat.accept(region);

@@ -23,6 +23,7 @@ import org.pdtoolkit.wire.pdpb.AllocIDResponse;
 import org.pdtoolkit.wire.pdpb.BootstrapRequest;
 import org.pdtoolkit.wire.pdpb.PutStoreRequest;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
+import org.pdtoolkit.wire.pdpb.ScatterRegionRequest;
 
 /** A running pd-node or pd-server without data, which the stores reach over gRPC and HTTP. */
 final class LiveServer implements TrialServer {
@@ -168,6 +169,34 @@ final class LiveServer implements TrialServer {
                 {"group_id":"tiflash","id":"all","role":"learner","count":1,
                  "label_constraints":[{"key":"engine","op":"in","values":["tiflash"]}]}
                 """);
+    }
+
+    /** Replaces the default placement rule with these rules of the group "pd", given as JSON. */
+    void setRules(List<String> rules) {
+        post(
+                "config/placement-rule/pd",
+                "{\"group_id\":\"pd\",\"rules\":[" + String.join(",", rules) + "]}");
+    }
+
+    void evictLeaders(long storeId) {
+        post("schedulers", "{\"name\":\"evict-leader-scheduler\",\"store_id\":" + storeId + "}");
+    }
+
+    /** Requests a scatter once. PD may leave out regions, such as those that lack replicas. */
+    void scatter(List<Long> regionIds) {
+        ScatterRegionRequest request =
+                ScatterRegionRequest.newBuilder()
+                        .setHeader(session.header())
+                        .addAllRegionsId(regionIds)
+                        .setGroup("table")
+                        .setSkipStoreLimit(true)
+                        .build();
+        check(session.callWithRetry(calls -> calls.scatterRegion(request)).getHeader());
+    }
+
+    /** Returns PD's description of the region's latest operator, or an error message. */
+    String operator(long regionId) {
+        return send("GET", "operators/" + regionId, "").body();
     }
 
     @Override
