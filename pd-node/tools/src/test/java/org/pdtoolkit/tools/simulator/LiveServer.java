@@ -48,6 +48,12 @@ final class LiveServer implements TrialServer {
         session.connect();
     }
 
+    /** Tries to connect, and returns whether PD has a leader. */
+    boolean connect() {
+        session.connect();
+        return session.connected();
+    }
+
     @Override
     public boolean isLive() {
         return true;

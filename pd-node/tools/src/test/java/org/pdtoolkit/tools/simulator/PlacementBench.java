@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +35,8 @@ public final class PlacementBench {
     /** The program of each system. */
     private final Map<String, String> programs = new LinkedHashMap<>();
 
+    private boolean exiting;
+
     private PlacementBench(Path directory) {
         this.directory = directory;
     }
@@ -51,7 +54,7 @@ public final class PlacementBench {
         if (args.length > 6) {
             bench.programs.put("theirs", args[6]);
         }
-        Runtime.getRuntime().addShutdownHook(new Thread(PlacementBench::killServers));
+        Runtime.getRuntime().addShutdownHook(new Thread(bench::killServers));
         try {
             bench.run(
                     Integer.parseInt(args[1]),
@@ -64,7 +67,8 @@ public final class PlacementBench {
         }
     }
 
-    private static void killServers() {
+    private synchronized void killServers() {
+        exiting = true;
         ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     }
 
@@ -121,8 +125,7 @@ public final class PlacementBench {
         }
         Process server = start(programs.get(system), home, port);
         try {
-            awaitPort(server, port);
-            return new Result(system, seed, audit(home, seed, port));
+            return new Result(system, seed, audit(server, home, seed, port));
         } catch (RuntimeException e) {
             throw new StoresException(
                     "seed %d failed for '%s': %s; see %s".formatted(seed, system, e, home));
@@ -132,8 +135,11 @@ public final class PlacementBench {
         }
     }
 
-    private static RuleAudit audit(Path home, long seed, int port) throws IOException {
+    private static RuleAudit audit(Process server, Path home, long seed, int port)
+            throws IOException {
+        await(server, () -> accepts(port));
         try (LiveServer pd = new LiveServer(url(port))) {
+            await(server, pd::connect);
             PlacementTrial trial = new PlacementTrial(pd, seed);
             RuleAudit audit = trial.run();
             List<String> lines = new ArrayList<>(List.of(trial.describe()));
@@ -147,7 +153,10 @@ public final class PlacementBench {
         }
     }
 
-    private static Process start(String program, Path home, int port) throws IOException {
+    private synchronized Process start(String program, Path home, int port) throws IOException {
+        if (exiting) {
+            throw new StoresException("interrupted");
+        }
         Path config = Files.writeString(home.resolve("pd.toml"), CONFIG);
         return new ProcessBuilder(
                         program,
@@ -165,11 +174,11 @@ public final class PlacementBench {
         return "http://127.0.0.1:" + port;
     }
 
-    private static void awaitPort(Process server, int port) {
+    private static void await(Process server, BooleanSupplier ready) {
         long end = PdSession.millis() + START_MILLIS;
-        while (!accepts(port)) {
+        while (!ready.getAsBoolean()) {
             if (!server.isAlive() || PdSession.millis() > end) {
-                throw new StoresException("the server did not open port " + port);
+                throw new StoresException("the server did not become ready");
             }
             PdSession.pause();
         }

@@ -22,8 +22,11 @@ import org.pdtoolkit.schedule.sim.LayoutOracle.Layout;
  * one operator and remove another with the next.
  */
 final class RuleAudit {
+
+    /** The name and epoch identify an operator. pd-node's createAt can vary between responses. */
     private static final Pattern RUNNING =
-            Pattern.compile("status: RUNNING, operator: (.*?), startAt:.*?currentStep:(\\d+)");
+            Pattern.compile("status: RUNNING, operator: (.*?), createAt:.*?currentStep:(\\d+)");
+
     private static final Pattern STEP = Pattern.compile("(\\d+):\\{([^}]*)");
 
     /** The indexes in {@link LayoutOracle#distance} of the leader's faults and of extra peers. */
@@ -38,8 +41,12 @@ final class RuleAudit {
      */
     record State(Layout layout, boolean joint, Set<Long> pending) {}
 
-    /** An operator, and the state of its region before its first step. */
-    private record Move(String operator, State from) {}
+    /**
+     * An operator, and the state of its region before its first step.
+     *
+     * @param resumed whether that state is the middle of an earlier move
+     */
+    private record Move(String operator, State from, boolean resumed) {}
 
     final Set<Long> stopped = new TreeSet<>();
     final Set<Long> draining = new TreeSet<>();
@@ -50,6 +57,7 @@ final class RuleAudit {
     private final LayoutOracle oracle;
     private final Map<Long, State> states = new HashMap<>();
     private final Map<Long, Move> moves = new HashMap<>();
+    private final Set<Long> unfinished = new TreeSet<>();
     private final List<String> violations = new ArrayList<>();
     private int finished;
 
@@ -84,19 +92,22 @@ final class RuleAudit {
             // The stores have elected a leader without PD.
             return;
         }
+        boolean resumed = !unfinished.add(region);
         String description = operator.get();
         Matcher running = RUNNING.matcher(description);
         if (!running.find()) {
             return;
         }
         if (move == null || !move.operator().equals(running.group(1))) {
-            move = new Move(running.group(1), last);
+            move = new Move(running.group(1), last, resumed);
         }
         moves.put(region, move);
         boolean transfer = last.layout().leader() != state.layout().leader();
         if (!state.joint() && isLastStep(description, running.group(2), transfer)) {
             finished++;
-            if (breaksRule(move.from(), state.layout())) {
+            moves.remove(region);
+            unfinished.remove(region);
+            if (!move.resumed() && breaksRule(move.from(), state.layout())) {
                 violations.add(describe(move, state.layout()));
             }
         }
@@ -148,7 +159,7 @@ final class RuleAudit {
     }
 
     private String describe(Move move, Layout to) {
-        return "%s: from %s to %s, with the faults %s; evicted %d, draining %s, stopped %s"
+        return "%s): from %s to %s, with the faults %s; evicted %d, draining %s, stopped %s"
                 .formatted(
                         move.operator(),
                         move.from().layout(),

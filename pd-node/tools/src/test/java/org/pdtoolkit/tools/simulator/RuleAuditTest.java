@@ -37,8 +37,8 @@ class RuleAuditTest {
             learners.put(store, false);
         }
         String operator =
-                "status: RUNNING, operator: op%d (1, startAt:2, currentStep:%d, steps:[%s])"
-                        .formatted(steps.length(), step, steps);
+                "status: RUNNING, operator: op%d, createAt:%d, currentStep:%d, steps:[%s]"
+                        .formatted(steps.length(), step, step, steps);
         audit.observe(
                 1,
                 new RuleAudit.State(new Layout(learners, stores[0]), false, Set.of()),
@@ -70,6 +70,14 @@ class RuleAuditTest {
         observe(steps, 1, 2, 1, 4);
         assertViolations(0);
         assertEquals(1, audit.finished());
+    }
+
+    @Test
+    void theRestOfACancelledMoveDoesNotCount() {
+        observe("", 0, 1, 4, 5);
+        observe("0:{add peer 10 on store 2}, 1:{remove peer on store 5}", 0, 1, 2, 4, 5);
+        observe("0:{remove peer on store 2}", 0, 1, 4, 5);
+        assertViolations(0);
     }
 
     @Test
