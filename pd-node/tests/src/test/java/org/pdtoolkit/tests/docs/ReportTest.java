@@ -1,12 +1,14 @@
 package org.pdtoolkit.tests.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +61,51 @@ class ReportTest {
     @CsvSource({"1 2 900, 1 8 900", "1 8 900, 1 2 900", "1 2 900, 1 2 900"})
     void aWideSpreadDoesNotPushTheVerdictOutOfItsColumn(String ours, String theirs) {
         assertEquals(verdictPosition("1 2 3", "4 6 8"), verdictPosition(ours, theirs));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    0  | 0  | level                       | 875 | 2
+                    30 | 30 | level                       | 875 | 2
+                    0  | 15 | better by 15                | 875 | 85
+                    15 | 0  | **worse by 15**             | 790 | 85
+                    0  | 30 | better by 30                | 875 | 170
+                    # Fisher's exact test gives 0.056 for four failures, and 0.026 for five.
+                    0  | 4  | better by 4, unconfirmed    | 875 | 22
+                    0  | 5  | better by 5                 | 875 | 28
+                    4  | 0  | **worse by 4, unconfirmed** | 853 | 22
+                    20 | 23 | better by 3, unconfirmed    | 875 | 17
+                    """)
+    void aCountIsComparedByItsDifference(int ours, int theirs, String verdict, int x, int width) {
+        Report report = counts(trials("ours", ours, 30), trials("theirs", theirs, 30));
+        String page = report.insertInto(PAGE);
+        String cells = "| %d of 30 | %d of 30 | 30 | %s |".formatted(ours, theirs, verdict);
+        assertTrue(page.contains(cells), page);
+        String chart = report.chart();
+        assertTrue(chart.contains(">" + ours + " of 30<"), chart);
+        assertTrue(chart.contains("x='%d' y='84' width='%d'".formatted(x, width)), chart);
+        assertTrue(chart.contains("is no factor"), chart);
+        assertEquals(
+                List.of(), Documents.matches(Pattern.compile("(NaN|Infinity|\\dH\\d)"), chart));
+    }
+
+    @Test
+    void countsOfUnequalNumbersOfTrialsAreRefused() {
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> counts(trials("ours", 0, 10), trials("theirs", 5, 30)));
+    }
+
+    private static Report counts(Stream<String> ours, Stream<String> theirs) {
+        return new Report(new Samples(Stream.concat(ours, theirs).toList()));
+    }
+
+    private static Stream<String> trials(String system, int failed, int all) {
+        return IntStream.range(0, all)
+                .mapToObj(i -> "placement broken\t" + system + "\t" + (i < failed ? 1 : 0));
     }
 
     private static String verdictPosition(String ours, String theirs) {

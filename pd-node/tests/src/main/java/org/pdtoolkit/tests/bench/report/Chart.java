@@ -3,10 +3,12 @@ package org.pdtoolkit.tests.bench.report;
 import java.util.Formatter;
 import java.util.List;
 import java.util.Locale;
+import org.pdtoolkit.tests.bench.report.Samples.Spread;
 
 /**
  * Draws the rows as bars on a logarithmic scale, so that a factor is as long to the left, where
- * pd-node is worse, as to the right. The image has its own background, for light and dark pages.
+ * pd-node is worse, as to the right. The image has its own background, for light and dark pages. A
+ * count can be 0 and then has no factor, so its bar is the difference as a share of the trials.
  */
 final class Chart {
     private static final int WIDTH = 1060;
@@ -22,6 +24,9 @@ final class Chart {
     private static final String WORSE = "#c8500a";
     private static final String FAINT = "#57606a";
     private static final String INK = "#1f2328";
+    private static final String COUNT_NOTE =
+            "The bar of a count (n of N) is no factor: it shows the difference, and has its full"
+                    + " length at N.";
 
     private final StringBuilder svg = new StringBuilder();
 
@@ -33,12 +38,14 @@ final class Chart {
 
     private String image(List<Row> rows) {
         int bottom = TOP + ROW * rows.size();
+        boolean counts = rows.stream().anyMatch(row -> row.measure().isCount());
+        int height = bottom + (counts ? 68 : 50);
         add(
                 "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %d %d' width='%1$d'"
                         + " font-family='Helvetica, Arial, sans-serif' font-size='13'>",
-                WIDTH, bottom + 50);
+                WIDTH, height);
         add("<title>pd-node compared with pd-server</title>");
-        add("<rect width='%d' height='%d' rx='8' fill='#fff'/>", WIDTH, bottom + 50);
+        add("<rect width='%d' height='%d' rx='8' fill='#fff'/>", WIDTH, height);
         add(
                 "<text x='16' y='30' font-size='17' font-weight='bold' fill='%s'>%s</text>",
                 INK, "pd-node compared with pd-server");
@@ -73,6 +80,9 @@ final class Chart {
                 "Medians, on a logarithmic scale. A thin line"
                         + " spans the ratios of the best and the worst runs."
                         + " A pale bar has too few runs for their spread.");
+        if (counts) {
+            text(16, bottom + 56, "start", FAINT, COUNT_NOTE);
+        }
         return svg.append("</svg>\n").toString();
     }
 
@@ -80,10 +90,11 @@ final class Chart {
         int baseline = top + 18;
         String colour = row.isLevel() ? FAINT : row.isWorse() ? WORSE : BETTER;
         text(16, baseline, "start", INK, row.measure().label());
-        text(OURS, baseline, "end", INK, value(row.ours().median(), row));
-        text(THEIRS, baseline, "end", INK, value(row.theirs().median(), row));
+        text(OURS, baseline, "end", INK, value(row.ours(), row));
+        text(THEIRS, baseline, "end", INK, value(row.theirs(), row));
         text(VERDICT, baseline, "start", colour, row.verdict());
-        int end = x(row.advantage());
+        boolean count = row.measure().isCount();
+        int end = count ? CENTER + HALF * row.lead() / row.ours().count() : x(row.advantage());
         add(
                 "<rect x='%d' y='%d' width='%d' height='14' fill='%s'%s/>",
                 Math.min(end, CENTER),
@@ -91,6 +102,9 @@ final class Chart {
                 Math.max(2, Math.abs(end - CENTER)),
                 colour,
                 row.isLevel() || row.isConfirmed() ? "" : " fill-opacity='0.4'");
+        if (count) {
+            return;
+        }
         int one = x(row.advantage(row.ours().min(), row.theirs().max()));
         int other = x(row.advantage(row.ours().max(), row.theirs().min()));
         if (one != other) {
@@ -98,9 +112,12 @@ final class Chart {
         }
     }
 
-    private static String value(double value, Row row) {
+    private static String value(Spread spread, Row row) {
+        if (row.measure().isCount()) {
+            return spread.failuresOfAll();
+        }
         String unit = row.measure().unit();
-        return Row.number(value)
+        return Row.number(spread.median())
                 + (row.measure().rate() ? "/s" : unit.startsWith("%") ? "%" : " " + unit);
     }
 

@@ -9,14 +9,28 @@ import java.util.Locale;
  * @param key the measure in the {@link Samples}
  * @param theirs the system in the samples that pd-node is compared with
  * @param factor converts a sample to the unit
- * @param rate whether higher is better
+ * @param kind how the samples are compared
  */
-record Measure(String key, String theirs, String label, String unit, double factor, boolean rate) {
+record Measure(String key, String theirs, String label, String unit, double factor, Kind kind) {
+    enum Kind {
+        /** Lower is better. */
+        COST,
+        /** Higher is better. */
+        RATE,
+        /** Each sample is a trial, with 1 for a failure and 0 for a success. */
+        COUNT
+    }
+
     static final List<Measure> ALL =
             List.of(
                     cost("failover", "No timestamps after kill -9 of the leader", "s", 1),
                     new Measure(
-                            "failover", "tuned", "The same, with pd-server tuned", "s", 1, false),
+                            "failover",
+                            "tuned",
+                            "The same, with pd-server tuned",
+                            "s",
+                            1,
+                            Kind.COST),
                     cost("sql kill", "No SQL commit after kill -9 of the leader", "s", 1),
                     cost("sql vanish", "No SQL commit after the leader's host vanishes", "s", 1),
                     cost("sql pause", "No SQL commit with the leader paused for 20 s", "s", 1),
@@ -51,6 +65,13 @@ record Measure(String key, String theirs, String label, String unit, double fact
                             "Repairs until no region is at risk",
                             "peers",
                             1),
+                    new Measure(
+                            "placement broken",
+                            "theirs",
+                            "Scheduling breaks a placement rule",
+                            "clusters",
+                            1,
+                            Kind.COUNT),
                     cost("heartbeats memory", "Memory with 200,000 regions under load", "MiB", 1),
                     cost("3_idle_resident_mib", "Memory of an idle member", "MiB", 1 / 3.0),
                     cost(
@@ -68,8 +89,16 @@ record Measure(String key, String theirs, String label, String unit, double fact
                             1),
                     cost("reconnect seconds", "Until those clients have reconnected", "s", 1));
 
+    boolean rate() {
+        return kind == Kind.RATE;
+    }
+
+    boolean isCount() {
+        return kind == Kind.COUNT;
+    }
+
     private static Measure cost(String key, String label, String unit, double factor) {
-        return new Measure(key, "theirs", label, unit, factor, false);
+        return new Measure(key, "theirs", label, unit, factor, Kind.COST);
     }
 
     private static Measure latency(String key, String label) {
@@ -82,6 +111,6 @@ record Measure(String key, String theirs, String label, String unit, double fact
     }
 
     private static Measure rate(String key, String label) {
-        return new Measure(key, "theirs", label, "per second", 1, true);
+        return new Measure(key, "theirs", label, "per second", 1, Kind.RATE);
     }
 }

@@ -65,8 +65,8 @@ public final class Report {
                     List.of(
                             row.measure().label(),
                             row.measure().unit(),
-                            text(row.ours()),
-                            text(row.theirs()),
+                            text(row.ours(), row),
+                            text(row.theirs(), row),
                             Integer.toString(Math.min(row.ours().count(), row.theirs().count())),
                             row.isWorse() ? "**" + row.verdict() + "**" : row.verdict());
             text.append("| ").append(String.join(" | ", cells)).append(" |\n");
@@ -85,7 +85,10 @@ public final class Report {
         return text.toString();
     }
 
-    private static String text(Spread spread) {
+    private static String text(Spread spread, Row row) {
+        if (row.measure().isCount()) {
+            return spread.failuresOfAll();
+        }
         if (spread.count() == 1) {
             return Row.number(spread.median());
         }

@@ -5,6 +5,7 @@ import java.math.MathContext;
 import java.text.NumberFormat;
 import java.util.Locale;
 import org.apache.commons.statistics.inference.AlternativeHypothesis;
+import org.apache.commons.statistics.inference.FisherExactTest;
 import org.apache.commons.statistics.inference.MannWhitneyUTest;
 import org.pdtoolkit.tests.bench.report.Samples.Spread;
 
@@ -22,7 +23,20 @@ record Row(Measure measure, Spread ours, Spread theirs) {
     static Row of(Measure measure, Samples samples) {
         Spread ours = samples.of(measure.key(), "ours", measure.factor());
         Spread theirs = samples.of(measure.key(), measure.theirs(), measure.factor());
-        return ours == null || theirs == null ? null : new Row(measure, ours, theirs);
+        if (ours == null || theirs == null) {
+            return null;
+        }
+        if (measure.isCount() && ours.count() != theirs.count()) {
+            throw new IllegalArgumentException(
+                    "'%s' has %d trials of pd-node and %d of pd-server; run its part again"
+                            .formatted(measure.key(), ours.count(), theirs.count()));
+        }
+        return new Row(measure, ours, theirs);
+    }
+
+    /** Returns in how many fewer trials of a count pd-node failed; negative if in more. */
+    int lead() {
+        return theirs.failures() - ours.failures();
     }
 
     /** Returns by which factor pd-node's median is better; below 1 if it is worse. */
@@ -37,37 +51,60 @@ record Row(Measure measure, Spread ours, Spread theirs) {
         return measure.rate() ? ourValue / theirValue : theirValue / ourValue;
     }
 
-    /** Returns whether the medians are close, however much the runs vary. */
+    /** Returns whether the medians are close, however much the runs vary, or counts equal. */
     boolean isLevel() {
+        if (measure.isCount()) {
+            return lead() == 0;
+        }
         return advantage() < LEVEL && advantage() > 1 / LEVEL;
     }
 
-    /** Returns whether a Mann-Whitney U test supports the order of the medians. */
+    /** Returns whether a statistical test supports the order of the medians or counts. */
     boolean isConfirmed() {
+        // Three runs of each give exactly the limit, apart from rounding.
+        return (float) (measure.isCount() ? fisherP() : mannWhitneyP()) <= (float) P_MAX;
+    }
+
+    private double fisherP() {
+        int[][] table = {
+            {ours.failures(), ours.count() - ours.failures()},
+            {theirs.failures(), theirs.count() - theirs.failures()}
+        };
+        return FisherExactTest.withDefaults()
+                .with(
+                        lead() > 0
+                                ? AlternativeHypothesis.LESS_THAN
+                                : AlternativeHypothesis.GREATER_THAN)
+                .test(table)
+                .getPValue();
+    }
+
+    private double mannWhitneyP() {
         AlternativeHypothesis order =
                 ours.median() < theirs.median()
                         ? AlternativeHypothesis.LESS_THAN
                         : AlternativeHypothesis.GREATER_THAN;
-        double p =
-                MannWhitneyUTest.withDefaults()
-                        .with(order)
-                        .test(ours.toArray(), theirs.toArray())
-                        .getPValue();
-        // Three runs of each give exactly the limit, apart from rounding.
-        return (float) p <= (float) P_MAX;
+        return MannWhitneyUTest.withDefaults()
+                .with(order)
+                .test(ours.toArray(), theirs.toArray())
+                .getPValue();
     }
 
     boolean isWorse() {
-        return !isLevel() && advantage() < 1;
+        return !isLevel() && (measure.isCount() ? lead() < 0 : advantage() < 1);
     }
 
     String verdict() {
+        if (isLevel()) {
+            return "level";
+        }
+        String direction = isWorse() ? "worse" : "better";
+        String doubt = isConfirmed() ? "" : ", unconfirmed";
+        if (measure.isCount()) {
+            return direction + " by " + Math.abs(lead()) + doubt;
+        }
         double factor = isWorse() ? 1 / advantage() : advantage();
-        return isLevel()
-                ? "level"
-                : (Double.isFinite(factor) ? number(factor) + "× " : "")
-                        + (isWorse() ? "worse" : "better")
-                        + (isConfirmed() ? "" : ", unconfirmed");
+        return (Double.isFinite(factor) ? number(factor) + "× " : "") + direction + doubt;
     }
 
     /** Formats a figure with two significant digits, or three from 100 on. */

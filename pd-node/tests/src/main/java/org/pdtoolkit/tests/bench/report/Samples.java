@@ -36,6 +36,16 @@ public final class Samples {
             return sorted.get(count() - 1);
         }
 
+        /** Returns the number of failed trials of a count. */
+        int failures() {
+            return (int) sorted.stream().filter(value -> value > 0).count();
+        }
+
+        /** Formats a count, such as "0 of 30". */
+        String failuresOfAll() {
+            return failures() + " of " + count();
+        }
+
         double[] toArray() {
             return sorted.stream().mapToDouble(Double::doubleValue).toArray();
         }
