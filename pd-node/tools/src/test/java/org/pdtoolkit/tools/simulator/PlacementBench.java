@@ -87,12 +87,14 @@ public final class PlacementBench {
             }
             System.err.printf("bench: %d trials of about 100 s have begun%n", trials);
             Map<String, Integer> broken = new LinkedHashMap<>();
+            Map<String, Integer> operators = new LinkedHashMap<>();
             programs.keySet().forEach(system -> broken.put(system, 0));
             for (int done = 1; done <= trials; done++) {
                 Result result = results.take().get();
                 int violations = result.audit().violations().size();
                 int count = Math.min(1, violations);
                 broken.merge(result.system(), count, Integer::sum);
+                operators.merge(result.system(), result.audit().finished(), Integer::sum);
                 System.out.println(result.system() + "\t" + result.seed() + "\t" + count);
                 System.err.printf(
                         "bench: [%d/%d] seed %d, %s: %d of %d operators broke a rule%n",
@@ -106,8 +108,8 @@ public final class PlacementBench {
             broken.forEach(
                     (system, count) ->
                             System.err.printf(
-                                    "bench: %s broke a rule in %d of %d clusters%n",
-                                    system, count, clusters));
+                                    "bench: %s: faults in %d of %d clusters; %d operators%n",
+                                    system, count, clusters, operators.get(system)));
         } finally {
             pool.shutdown();
         }
