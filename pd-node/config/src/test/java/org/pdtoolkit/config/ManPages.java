@@ -60,7 +60,7 @@ final class ManPages {
         page.text(flags(UnimplementedOptions.Effect.IGNORED));
         page.text(
                 "Refused unless empty, off or at etcd's default, because ignoring them would be"
-                    + " less secure than etcd; automatic TLS only if a URL is https:");
+                        + " less secure than etcd; automatic TLS only if a URL is https:");
         page.text(flags(UnimplementedOptions.Effect.REFUSED));
         page.text("Each may have the prefix \\fB\\-\\-experimental\\-\\fR, as in etcd" + " 3.5.");
         page.commandRest();
