@@ -9,7 +9,6 @@ import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.LayoutJudge;
 import org.pdtoolkit.schedule.rule.RuleSet;
-import org.pdtoolkit.schedule.rule.Violations;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreTable;
@@ -39,8 +38,6 @@ public final class PlacementCheck implements Predicate<Region> {
 
     @Override
     public boolean test(Region region) {
-        LayoutJudge judge = LayoutJudge.of(stores, rules.of(region));
-        Violations found = judge.judge(region).violations();
-        return found.wanted() + found.roles() > 0 || (found.leader() > 0 && judge.placesLeader());
+        return LayoutJudge.breaks(stores, rules.of(region), region);
     }
 }

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
@@ -52,6 +54,45 @@ public record LayoutJudge(StoreTable stores, List<Rule> rules, Function<Peer, St
     /** Returns a judge for which all peers are sound. */
     public static LayoutJudge of(StoreTable stores, List<Rule> rules) {
         return new LayoutJudge(stores, rules, peer -> Standing.SOUND);
+    }
+
+    /** Returns whether a region breaks a rule if all its peers are sound. Surplus peers do not. */
+    public static boolean breaks(StoreTable stores, List<Rule> rules, Region region) {
+        if (fillsInOrder(stores, rules, region)) {
+            return false;
+        }
+        LayoutJudge judge = of(stores, rules);
+        Violations found = judge.judge(region).violations();
+        return found.wanted() + found.roles() > 0 || (found.leader() > 0 && judge.placesLeader());
+    }
+
+    /**
+     * Returns whether each rule is filled by the first peers that suit it, and none places the
+     * leader. That proves most regions valid at a fraction of the cost of a search.
+     */
+    private static boolean fillsInOrder(StoreTable stores, List<Rule> rules, Region region) {
+        boolean[] used = new boolean[region.peerCount()];
+        for (Rule rule : rules) {
+            if (rule.role() != Rule.Role.VOTER && rule.role() != Rule.Role.LEARNER) {
+                return false;
+            }
+            Set<List<String>> locations = rule.isolates() ? new HashSet<>() : null;
+            int missing = rule.count();
+            for (int i = 0; i < used.length && missing > 0; i++) {
+                Store store = stores.get(region.storeId(i));
+                if (!used[i]
+                        && region.role(i) == rule.role().peerRole()
+                        && rule.allows(store)
+                        && (locations == null || locations.add(Isolation.location(rule, store)))) {
+                    used[i] = true;
+                    missing--;
+                }
+            }
+            if (missing > 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     public Verdict judge(Region region) {

@@ -47,7 +47,17 @@ class LayoutJudgeTest {
                     },
                     input);
             assertEquals(oracle.valid(layout), RegionFit.of(stores, rules, region).valid(), input);
+            assertEquals(broken(oracle, layout), LayoutJudge.breaks(stores, rules, region), input);
         }
+    }
+
+    /** A surplus peer is no fault, and may lead unless a rule says where the leader belongs. */
+    private static boolean broken(LayoutOracle oracle, Layout layout) {
+        int[] faults = oracle.distance(layout);
+        boolean placed =
+                oracle.needs().stream()
+                        .anyMatch(need -> List.of("leader", "follower").contains(need.role()));
+        return faults[0] + faults[1] + faults[2] > 0 || (placed && faults[3] > 0);
     }
 
     /** Adds or removes up to two peers other than the leader. */
