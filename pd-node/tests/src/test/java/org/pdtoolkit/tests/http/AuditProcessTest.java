@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.tests.process.LocalCluster;
@@ -111,8 +113,10 @@ class AuditProcessTest {
         }
     }
 
-    @Test
-    void aLeaderThatRemovesItselfRecordsTheCallersCertificate() throws Exception {
+    /** The successor runs the removal, so only a request to the old leader is forwarded. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theLeadersRemovalRecordsItsCallerAndResult(boolean sentToLeader) throws Exception {
         Certificates certificates = Certificates.issue();
         X509Bundle operator =
                 new CertificateBuilder()
@@ -134,12 +138,16 @@ class AuditProcessTest {
             url = cluster.clientUrl(leader.equals("pd1") ? "pd2" : "pd1");
             await("v1/leader", "client_urls");
 
-            send("DELETE v1/members/name/" + leader);
+            String successor = url;
+            url = sentToLeader ? cluster.clientUrl(leader.toString()) : successor;
+            assertEquals(200, send("DELETE v1/members/name/" + leader).statusCode());
             assertEquals(11, cluster.node(leader.toString()).await(Await.SECONDS));
 
+            url = successor;
             await("v1/audit", "members/name/" + leader);
+            assertEquals(200L, newest().get("status"));
             assertEquals("night shift", newest().get("certificate"));
-            assertEquals("127.0.0.1 node", newest().get("via"));
+            assertEquals(sentToLeader ? "127.0.0.1 node" : "", newest().get("via"));
         }
     }
 
