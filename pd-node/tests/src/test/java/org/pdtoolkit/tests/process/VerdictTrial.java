@@ -150,7 +150,7 @@ final class VerdictTrial implements AutoCloseable {
         write("store limit all 2 add-peer");
         write("store label " + store + " disk=hdd");
         banned = store;
-        judge(true);
+        judgeAtTheStoreLimit();
         write("store limit all 200");
         if (truth().hasRoom(0)) {
             awaitWell(true);
@@ -162,7 +162,7 @@ final class VerdictTrial implements AutoCloseable {
     private void raiseReplicas() {
         write("store limit all 2 add-peer");
         setVoters(random.nextInt(4, 8));
-        judge(true);
+        judgeAtTheStoreLimit();
         setVoters(3);
         write("store limit all 200");
     }
@@ -172,7 +172,7 @@ final class VerdictTrial implements AutoCloseable {
             write("store limit all 2 add-peer");
             write("store delete " + store);
             leaving = store;
-            judge(true);
+            judgeAtTheStoreLimit();
             write("store limit all 200");
         }
     }
@@ -212,6 +212,13 @@ final class VerdictTrial implements AutoCloseable {
                 TestHttp.plain().outcome("POST", api("config/rule"), RULE.formatted(count));
         assertTrue(outcome.startsWith("200"), outcome);
         voters = count;
+    }
+
+    /** Includes a pause between operators. A failover refills the limits, and may leave none. */
+    private void judgeAtTheStoreLimit() {
+        checks.run(true, round++);
+        Await.until("a pause between operators", () -> get("operators").strip().equals("[]"));
+        judge(true);
     }
 
     /** Checks the verdicts under the present leader, and from the first moment of the next one. */
