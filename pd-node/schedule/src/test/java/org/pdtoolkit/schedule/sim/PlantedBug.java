@@ -22,11 +22,18 @@ enum PlantedBug {
     TARGETS_ARE_CHECKED_ONCE(
             "goes to store",
             patch("operator/TargetCheck.java", "return chosenByPd(operator);", "return false;")),
+    /** This bug and the next also patch LayoutRepair, which would otherwise do the repair. */
     SURPLUS_PEERS_STAY(
-            "never converges", patch("checker/OrphanRepair.java", "if (well) {", "if (false) {")),
+            "never converges",
+            patch("checker/OrphanRepair.java", "if (well) {", "if (false) {"),
+            patch("checker/LayoutRepair.java", "peer -> remove(peer, now)", "peer -> null")),
     STORES_ARE_NEVER_EMPTIED(
             "never converges",
-            patch("checker/RuleRepair.java", "if (store.up()) {", "if (true) {")),
+            patch("checker/RuleRepair.java", "if (store.up()) {", "if (true) {"),
+            patch(
+                    "checker/LayoutRepair.java",
+                    "return MissingPeer.isDue(",
+                    "return region.down(peer.id()) != null && MissingPeer.isDue(")),
     ZONES_DO_NOT_COUNT(
             "never converges",
             patch(
