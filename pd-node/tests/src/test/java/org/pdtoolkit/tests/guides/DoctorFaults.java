@@ -88,7 +88,17 @@ abstract class DoctorFaults {
     void aLeaderChangeIsNoFault() {
         lab.pdctl("member leader transfer " + lab.followers().get(0));
 
-        assertEquals(List.of(), doctor.problems());
+        // Until its heartbeat reaches the new leader, a region is neither healthy nor unhealthy.
+        doctor.await(
+                "the regions' heartbeats",
+                problems -> {
+                    for (Problem problem : problems) {
+                        assertTrue(
+                                problem.is("replicas warning", "not checked: the PD leader has no"),
+                                problem::toString);
+                    }
+                    return problems.isEmpty();
+                });
     }
 
     @Test
