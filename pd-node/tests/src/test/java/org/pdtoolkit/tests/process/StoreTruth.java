@@ -92,6 +92,11 @@ record StoreTruth(StoresState state, int voters, long banned, long leaving) {
         return allRespond(region) && (obeysRules(region) || hasRoom(0));
     }
 
+    /** Returns whether each region of a store has a quorum to move with, and a place to go. */
+    boolean canDrain(long store) {
+        return all(region -> !isOn(region, store) || (hasRoom(store) && hasQuorum(region, 0)));
+    }
+
     /** Returns whether queries, to TiKV and to TiFlash, are still served without a store. */
     boolean canStop(StoreState store) {
         return store.tiflash()

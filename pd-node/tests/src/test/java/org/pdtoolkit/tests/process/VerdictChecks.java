@@ -173,8 +173,6 @@ final class VerdictChecks {
         drain.implies(
                 drain.exit == 0 && drain.says("\"verdict\": ?\"finishes\""),
                 "the drain completes",
-                t ->
-                        t.all(region -> !StoreTruth.isOn(region, store))
-                                || (t.hasRoom(store) && serves(t)));
+                t -> t.canDrain(store));
     }
 }
