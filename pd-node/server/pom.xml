@@ -15,6 +15,11 @@
   <name>pd-server</name>
   <description>The pd-node process: Main, wiring, bootstrap, proxy mode, logging and systemd.</description>
 
+  <properties>
+    <!-- These tests mostly wait for their members, and no other module's run beside them. -->
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
