@@ -78,6 +78,10 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
                                                     && Isolation.shared(rule, old, others));
         }
 
+        private boolean usesEngineOf(Store store) {
+            return stores.stream().anyMatch(own -> own.info().tiflash() == store.info().tiflash());
+        }
+
         public boolean hasPeerOn(long storeId) {
             for (Peer peer : peers) {
                 if (peer.storeId() == storeId) {
@@ -236,15 +240,13 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
     public List<Store> neighbours(RuleFit served) {
         List<Store> all = new ArrayList<>();
         for (RuleFit other : rules) {
-            if (other.rule.role().peerRole() == served.rule.role().peerRole()
+            if (other == served) {
+                all.addAll(served.stores);
+            } else if (other.rule.role().peerRole() == served.rule.role().peerRole()
                     && other.rule.locationLabels().equals(served.rule.locationLabels())) {
-                all.addAll(other.stores);
+                other.stores.stream().filter(served::usesEngineOf).forEach(all::add);
             }
         }
-        all.removeIf(
-                store ->
-                        served.stores.stream()
-                                .noneMatch(own -> own.info().tiflash() == store.info().tiflash()));
         return all;
     }
 }
