@@ -145,9 +145,14 @@ class AuditProcessTest {
 
             url = successor;
             await("v1/audit", "members/name/" + leader);
-            assertEquals(200L, newest().get("status"));
-            assertEquals("night shift", newest().get("certificate"));
-            assertEquals(sentToLeader ? "127.0.0.1 node" : "", newest().get("via"));
+            Await.until("the removal's result", () -> !newest().get("status").equals(0L));
+            List<?> records = (List<?>) json("v1/audit?limit=2");
+            assertEquals(
+                    List.of(200L, 0L), records.stream().map(one -> at(one, "status")).toList());
+            for (Object record : records) {
+                assertEquals("night shift", at(record, "certificate"));
+                assertEquals(sentToLeader ? "127.0.0.1 node" : "", at(record, "via"));
+            }
         }
     }
 
