@@ -16,7 +16,7 @@
   <description>The pd-node process: Main, wiring, bootstrap, proxy mode, logging and systemd.</description>
 
   <properties>
-    <!-- These tests mostly wait for their members, and no other module's run beside them. -->
+    <!-- These tests mostly wait for their members. -->
     <test.forks>2</test.forks>
   </properties>
 

@@ -65,6 +65,7 @@ class SetUpMistakesTest {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"));
         command.add("-Dtest.ports=" + Integer.getInteger("test.ports", 0));
+        command.add("-Dtest.fork=" + Integer.getInteger("test.fork", 1));
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.addAll(List.of(SetUpMistakesTest.class.getName(), folder.toString()));
         Path output = folder.resolve("output");
