@@ -1,10 +1,24 @@
 """Placement rules and region label rules."""
 
+import json
 from urllib.parse import quote
 
 from pair import unordered
 
 from areas.base import DEFAULT_RULE, KEYS, Area
+
+
+def merit(node, region):
+    """Rates a server's matching by served voters, served learners, right roles and the leader's rule; () if it has none."""
+    status, text = node.http("GET", "config/rules/region/%d/detail" % region)
+    if status != 200:
+        return ()
+    fits = json.loads(text)["rule-fits"] or []
+    roles = {peer["id"]: fit["rule"]["role"] for fit in fits for peer in fit["peers"] or []}
+    learners = [*roles.values()].count("learner")
+    leads = roles.get(node.get("region/id/%d" % region)["leader"].get("id"))
+    wrong = sum(len(fit["peers-different-role"] or []) for fit in fits)
+    return len(roles) - learners, learners, -wrong, leads == "leader", leads not in ("follower", "learner")
 
 
 class Rules(Area):
@@ -149,8 +163,13 @@ class Rules(Area):
         self.get("config/rules", shape=lambda v: sorted(v, key=lambda x: (x["group_id"], x["id"])))
         self.get("config/rules/key/{}", self.pick(*KEYS))
         self.get("config/rules/region/{}", self.region_id())
-        self.get("config/rules/region/{}/detail", self.region_id())
+        self.compare_matchings(self.region_id())
         self.get("regions/replicated?startKey={}&endKey={}", *self.span())
+
+    def compare_matchings(self, region):
+        """The matchings of peers to rules may differ only if pd-node's is better."""
+        theirs, ours = (merit(n, region) for n in self.p.nodes)
+        self.get("config/rules/region/{}/detail", region, tag="better" if theirs and ours > theirs else "")
 
 
 class Labels(Area):
