@@ -67,6 +67,7 @@ class RealTidbPlacementTest {
     void leadersStayInThePrimaryRegion() throws Exception {
         start();
         createTable();
+        awaitVotersReady();
 
         long evicted = leaders().get(0);
         pdctl("scheduler add evict-leader-scheduler " + evicted);
@@ -159,6 +160,27 @@ class RealTidbPlacementTest {
         }
     }
 
+    /**
+     * A leader must leave an evicted store even if only the west can take it. TiKV reports is_busy
+     * for up to five minutes after its start, and the peers of a new region are pending at first.
+     */
+    private void awaitVotersReady() {
+        System.out.println("busy stores before the eviction: " + busyStores());
+        Await.until(
+                "stores that are not busy, and no pending peer",
+                LIMIT,
+                () ->
+                        busyStores().isEmpty()
+                                && pd.get("/regions/check/pending-peer").path("count").asInt(-1)
+                                        == 0);
+    }
+
+    private List<Long> busyStores() {
+        return stores.keySet().stream()
+                .filter(store -> pd.get("/store/" + store).at("/status/is_busy").asBoolean())
+                .toList();
+    }
+
     private boolean isScheduled() {
         return tidb.value("show placement for table test.orders").endsWith("SCHEDULED");
     }
@@ -174,7 +196,13 @@ class RealTidbPlacementTest {
                         assertNotEquals(
                                 "Leader",
                                 state(west, region),
-                                "region " + region + " during " + what);
+                                () ->
+                                        "region "
+                                                + region
+                                                + " during "
+                                                + what
+                                                + "; busy: "
+                                                + busyStores());
                     }
                     tidb.sql(
                             "insert into test.orders values ("
