@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.storage.SnapshotStore;
+import org.pdtoolkit.storage.SnapshotStore.SnapshotId;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.tck.disk.SimulatedDisk;
@@ -21,6 +25,11 @@ interface DamageRules extends KitSubject {
     @Test
     default void STO_01_SNP_03_aFlippedBitInAnyByteIsFoundOrHarmless() {
         flipBits(History.brief(), opensOfADamageRule());
+    }
+
+    @Test
+    default void SNP_03_aFlippedBitInAnOlderSnapshotIsFound() {
+        flipBits(History.withLargeOlderSnapshot(), Math.max(20, opensOfADamageRule() / 200));
     }
 
     @Tag("long")
@@ -43,10 +52,35 @@ interface DamageRules extends KitSubject {
         return (int) ((bytes + opensMax - 1) / opensMax);
     }
 
+    /** Returns the snapshots that remain on {@code disk} beside the latest, with their content. */
+    private static Map<SnapshotId, Bytes> olderSnapshots(
+            FaultHarness trial, History history, SimulatedDisk disk) {
+        Map<SnapshotId, Bytes> older = new LinkedHashMap<>();
+        for (int i = 0; i <= history.length(); i++) {
+            Picture.Snapshots then = history.after(i).snapshots();
+            then.latest().ifPresent(id -> older.put(id, then.content()));
+        }
+        try (Storage storage = trial.open(disk.afterPowerLoss(Survivors.ALL, 0))) {
+            storage.snapshots().latest().ifPresent(older::remove);
+            older.keySet().removeIf(id -> !exists(storage.snapshots(), id));
+        }
+        return older;
+    }
+
+    private static boolean exists(SnapshotStore store, SnapshotId id) {
+        try {
+            Picture.Snapshots.read(store, id);
+            return true;
+        } catch (IllegalArgumentException deleted) {
+            return false;
+        }
+    }
+
     private void flipBits(History history, int opensMax) {
         FaultHarness trial = new FaultHarness(this);
         SimulatedDisk whole = trial.runToCompletion(history);
         Picture expected = history.after(history.length());
+        Map<SnapshotId, Bytes> older = olderSnapshots(trial, history, whole);
         Random random = new Random(4);
         int stride = stride(whole, opensMax);
         int found = 0;
@@ -57,7 +91,12 @@ interface DamageRules extends KitSubject {
                 disk.flip(file.getKey(), at, random.nextInt(8));
                 flips++;
                 try (Storage storage = trial.open(disk)) {
-                    assertEquals(expected, Picture.of(storage), file.getKey() + " at offset " + at);
+                    String where = file.getKey() + " at offset " + at;
+                    assertEquals(expected, Picture.of(storage), where);
+                    for (Map.Entry<SnapshotId, Bytes> snapshot : older.entrySet()) {
+                        Bytes read = Picture.Snapshots.read(storage.snapshots(), snapshot.getKey());
+                        assertEquals(snapshot.getValue(), read, where);
+                    }
                 } catch (StorageException.Corrupt | StorageException.Incompatible e) {
                     assertTrue(e.getMessage().contains(file.getKey().toString()), e.getMessage());
                     found++;

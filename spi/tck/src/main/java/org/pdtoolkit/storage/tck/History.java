@@ -136,6 +136,15 @@ public final class History {
         return new History(builder.steps);
     }
 
+    /** Returns a sequence that leaves nearly all its bytes in a snapshot that is not the latest. */
+    static History withLargeOlderSnapshot() {
+        Builder builder = new Builder(new Random(1));
+        builder.addInitialize();
+        builder.addSnapshot(70_000);
+        builder.addSnapshot(100);
+        return new History(builder.steps);
+    }
+
     /**
      * Returns a call sequence that initializes the log, makes random calls of all kinds, and
      * finally reopens the storage.

@@ -68,13 +68,14 @@ public record Picture(Log log, State state, Snapshots snapshots) {
     record Snapshots(Optional<SnapshotId> latest, Bytes content) {
         static Snapshots of(SnapshotStore store) {
             Optional<SnapshotId> latest = store.latest();
-            if (latest.isEmpty()) {
-                return new Snapshots(latest, Bytes.EMPTY);
-            }
-            try (InputStream in = store.read(latest.get())) {
-                return new Snapshots(latest, Bytes.wrap(in.readAllBytes()));
+            return new Snapshots(latest, latest.map(id -> read(store, id)).orElse(Bytes.EMPTY));
+        }
+
+        static Bytes read(SnapshotStore store, SnapshotId id) {
+            try (InputStream in = store.read(id)) {
+                return Bytes.wrap(in.readAllBytes());
             } catch (IOException e) {
-                throw new AssertionError("snapshot " + latest.get() + " is not readable", e);
+                throw new AssertionError("snapshot " + id + " is not readable", e);
             }
         }
 
