@@ -8,15 +8,49 @@ from pair import unordered
 from areas.base import DEFAULT_RULE, KEYS, Area
 
 
-def merit(node, region):
-    """Rates a server's matching by served voters, served learners, right roles and the leader's rule; () if it has none."""
-    status, text = node.http("GET", "config/rules/region/%d/detail" % region)
+def allows(rule, store):
+    """Whether a store meets a rule's constraints. A store with an engine serves only rules that name that label."""
+    labels = {x["key"]: x["value"] for x in store.get("labels") or []}
+    tests = rule.get("label_constraints") or []
+    for test in tests:
+        value = labels.get(test["key"])
+        found = value in (test.get("values") or []) if test["op"] in ("in", "notIn") else bool(value)
+        if found != (test["op"] in ("in", "exists")):
+            return False
+    return "engine" not in labels or any(test["key"] == "engine" for test in tests)
+
+
+def is_valid(node, region, detail):
+    """Whether a matching lists each peer once, keeps to counts and constraints, and names the peers with other roles."""
+    ids = lambda peers: sorted(peer["id"] for peer in peers or [])
+    learners = {peer["id"] for peer in region["peers"] if peer.get("role") == 1}
+    role = lambda peer: "learner" if peer in learners else "leader" if peer == region["leader"].get("id") else "follower"
+    listed = ids(detail["orphan-peers"])
+    for fit in detail["rule-fits"] or []:
+        rule, peers = fit["rule"], fit["peers"] or []
+        right = ("leader", "follower") if rule["role"] == "voter" else (rule["role"],)
+        if (
+            len(peers) > rule["count"]
+            or not all(allows(rule, node.get("store/%d" % peer["store_id"])["store"]) for peer in peers)
+            or ids(fit["peers-different-role"]) != [peer for peer in ids(peers) if role(peer) not in right]
+        ):
+            return False
+        listed += ids(peers)
+    return sorted(listed) == ids(region["peers"])
+
+
+def merit(node, region_id):
+    """Rates a server's matching by served voters, served learners, right roles and the leader's rule; () if it has no valid one."""
+    status, text = node.http("GET", "config/rules/region/%d/detail" % region_id)
     if status != 200:
         return ()
-    fits = json.loads(text)["rule-fits"] or []
+    detail, region = json.loads(text), node.get("region/id/%d" % region_id)
+    if not is_valid(node, region, detail):
+        return ()
+    fits = detail["rule-fits"] or []
     roles = {peer["id"]: fit["rule"]["role"] for fit in fits for peer in fit["peers"] or []}
     learners = [*roles.values()].count("learner")
-    leads = roles.get(node.get("region/id/%d" % region)["leader"].get("id"))
+    leads = roles.get(region["leader"].get("id"))
     wrong = sum(len(fit["peers-different-role"] or []) for fit in fits)
     return len(roles) - learners, learners, -wrong, leads == "leader", leads not in ("follower", "learner")
 
@@ -167,7 +201,7 @@ class Rules(Area):
         self.get("regions/replicated?startKey={}&endKey={}", *self.span())
 
     def compare_matchings(self, region):
-        """The matchings of peers to rules may differ only if pd-node's is better."""
+        """The matchings of peers to rules may differ only if both are valid and pd-node's is better."""
         theirs, ours = (merit(n, region) for n in self.p.nodes)
         self.get("config/rules/region/{}/detail", region, tag="better" if theirs and ours > theirs else "")
 
