@@ -13,10 +13,13 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
@@ -49,9 +52,38 @@ class CrashPointTest {
 
     @TempDir Path directory;
 
-    /** Checks that no acknowledged write is lost and no timestamp is allocated twice. */
+    /** Each point costs the start of a member, so CI takes only a few from each scenario. */
     @Test
+    void nothingIsLostInAnyScenario() throws IOException {
+        List<CrashPoint> points =
+                List.of(
+                        CrashPoint.LOG_WRITTEN_NOT_FORCED,
+                        CrashPoint.FOLLOWER_FORCED_NOT_ANSWERED,
+                        CrashPoint.VOTE_WRITTEN_NOT_SENT,
+                        CrashPoint.BEFORE_STORE_SYNC,
+                        CrashPoint.AFTER_LOG_CUT,
+                        CrashPoint.AFTER_STATE_REWRITTEN,
+                        CrashPoint.COMPACTION_WRITTEN_NOT_SEEN,
+                        CrashPoint.MEMBER_CHANGE_NOT_WRITTEN,
+                        CrashPoint.SNAPSHOT_BEGUN,
+                        CrashPoint.LOG_NOT_RESET_AFTER_SNAPSHOT,
+                        CrashPoint.LOG_OPEN_NODE_NOT_STARTED,
+                        CrashPoint.WINDOW_SAVED_NOT_USED,
+                        CrashPoint.CAMPAIGN_WON_NOT_SERVING);
+        assertEquals(
+                EnumSet.allOf(CrashPoint.Scenario.class),
+                points.stream().map(CrashPoint::scene).collect(Collectors.toSet()));
+        crashAtEach(points);
+    }
+
+    @Test
+    @Tag("release")
     void nothingIsLostAtAnyCrashPoint() throws IOException {
+        crashAtEach(List.of(CrashPoint.values()));
+    }
+
+    /** Checks that no acknowledged write is lost and no timestamp is allocated twice. */
+    private void crashAtEach(List<CrashPoint> points) throws IOException {
         List<String> woven = CrashWeaver.flags();
         try (LocalCluster cluster =
                 new LocalCluster(
@@ -68,7 +100,7 @@ class CrashPointTest {
             KvWriter writer = new KvWriter(cluster.endpoints()).start();
             TsoClient client = new TsoClient(cluster.endpoints(), 0).start();
             try {
-                for (CrashPoint point : CrashPoint.values()) {
+                for (CrashPoint point : points) {
                     crash(cluster, writer, client, point);
                 }
             } finally {

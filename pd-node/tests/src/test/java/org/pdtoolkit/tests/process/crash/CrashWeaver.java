@@ -1,6 +1,7 @@
 package org.pdtoolkit.tests.process.crash;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.lang.annotation.Retention;
@@ -29,6 +30,14 @@ final class CrashWeaver {
         Map<String, DynamicType.Builder<?>> changed = new TreeMap<>();
         for (CrashPoint point : CrashPoint.values()) {
             CrashPoint.Place place = point.place();
+            // Advice on a method that was renamed would silently do nothing.
+            assertFalse(
+                    types.describe(place.type())
+                            .resolve()
+                            .getDeclaredMethods()
+                            .filter(named(place.method()))
+                            .isEmpty(),
+                    point + " names no method: " + place);
             Advice advice =
                     Advice.withCustomMapping()
                             .bind(Name.class, point.name())
