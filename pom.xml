@@ -6,7 +6,7 @@
 
   <groupId>org.pdtoolkit</groupId>
   <artifactId>pd-toolkit</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <packaging>pom</packaging>
   <name>pd-toolkit</name>
   <description>The Placement Driver, its Raft and its etcd, in Java, run from a shell.</description>

@@ -11,7 +11,7 @@
   <description>An example storage backend for pd-node. See guides/storage-backend.md in its documentation.</description>
 
   <properties>
-    <pd-toolkit.version>0.10.0</pd-toolkit.version>
+    <pd-toolkit.version>0.11.0</pd-toolkit.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Receives the jars to copy into the plugin directory. -->

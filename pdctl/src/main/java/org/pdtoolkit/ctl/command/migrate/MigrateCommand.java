@@ -218,7 +218,7 @@ public final class MigrateCommand {
                                 + " interruption.")
                 .example(
                         "pdctl migrate plan --unit pd.service",
-                        "pdctl migrate plan --tiup tidb --package pd-toolkit-0.10.0-tiup.tar.gz");
+                        "pdctl migrate plan --tiup tidb --package pd-toolkit-0.11.0-tiup.tar.gz");
     }
 
     private static void check(Invocation call) {

@@ -65,9 +65,9 @@ public final class TiupCommand {
                                                 + " Exits with 7 if the mirror has"
                                                 + " another build of this version.")
                                 .example(
-                                        "pdctl tiup publish pd-toolkit-0.10.0-tiup.tar.gz",
+                                        "pdctl tiup publish pd-toolkit-0.11.0-tiup.tar.gz",
                                         "pdctl tiup publish"
-                                                + " pd-toolkit-0.10.0-tiup.tar.gz --pin tidb"));
+                                                + " pd-toolkit-0.11.0-tiup.tar.gz --pin tidb"));
     }
 
     /** Returns the hidden {@code migrate pin}. */
