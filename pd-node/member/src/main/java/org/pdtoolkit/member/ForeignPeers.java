@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.History;
+import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.HistoryFormat;
 import org.pdtoolkit.member.group.HistoryStamp;
@@ -71,13 +73,24 @@ final class ForeignPeers {
         }
     }
 
-    /** Returns the peers that were refused in the last few seconds, in id order. */
+    /**
+     * Returns the peers that were refused in the last few seconds, in id order, and then the
+     * members that have stopped because this leader lacks their entries.
+     */
     synchronized List<ForeignPeer> list() {
         long now = context.now();
-        return encounters.values().stream()
-                .filter(encounter -> now - encounter.nanos() < LISTED_NANOS)
-                .map(Encounter::peer)
-                .toList();
+        Stream<ForeignPeer> refused =
+                encounters.values().stream()
+                        .filter(encounter -> now - encounter.nanos() < LISTED_NANOS)
+                        .map(Encounter::peer);
+        Stream<Member> diverged =
+                membership.members().stream().filter(member -> state.hasOverruled(member.id()));
+        return Stream.concat(refused, diverged.map(this::diverged)).toList();
+    }
+
+    private ForeignPeer diverged(Member member) {
+        return new ForeignPeer(
+                member.id(), member.peerUrls(), state.stamp(), Refusal.DIVERGED, true);
     }
 
     synchronized void onForeignPeer(ForeignPeer peer) {
@@ -111,9 +124,12 @@ final class ForeignPeers {
             if (state.softState().leader() != 0) {
                 outlivedUnsaved |= !outlived.equals(id);
                 outlived = id;
+                state.updateStamp(stamp -> stamp.withOutlived(successor.id()));
             }
         } else if (!outlived.equals(id)) {
             removal.onSuperseded("holds data that was replaced by " + met);
+        } else {
+            state.updateStamp(stamp -> stamp.withOutlived(successor.id()));
         }
     }
 
@@ -166,7 +182,7 @@ final class ForeignPeers {
 
     private static String hint(ForeignPeer peer, HistoryStamp mine) {
         HistoryStamp theirs = peer.stamp();
-        if (mine.supersedes(theirs)) {
+        if (mine.supersedes(theirs) && !theirs.hasOutlived(mine)) {
             return "the peer holds the predecessor of this member's data; stop it, and run 'pdctl"
                     + " recover' for the steps to add it again";
         }

@@ -66,6 +66,9 @@ final class GroupView implements Consensus {
         if (removed.isDone()) {
             return MemberState.REMOVED;
         }
+        if (rival().isPresent()) {
+            return MemberState.CONTESTED;
+        }
         if (stopping) {
             return MemberState.STOPPING;
         }
@@ -115,6 +118,11 @@ final class GroupView implements Consensus {
     }
 
     @Override
+    public Optional<String> rival() {
+        return state.rival();
+    }
+
+    @Override
     public boolean isSlow() {
         return state.isSlow();
     }
@@ -151,7 +159,7 @@ final class GroupView implements Consensus {
 
     @Override
     public Fence fence() {
-        return state.fence();
+        return rival().isPresent() ? Fence.CLOSED : state.fence();
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.pdtoolkit.member.loop.Envelope;
 import org.pdtoolkit.member.loop.KvService;
 import org.pdtoolkit.member.loop.NodeContext;
 import org.pdtoolkit.member.peer.ForeignPeer;
+import org.pdtoolkit.member.peer.Handshake;
 import org.pdtoolkit.member.peer.PeerNetwork;
 import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.NodeStartException;
@@ -30,6 +31,7 @@ import org.pdtoolkit.member.start.StartDecision;
  */
 final class MemberPublisher {
     private static final Logger LOG = LogManager.getLogger(MemberPublisher.class);
+    private static final int PROBE_MILLIS = 1_000;
 
     private final NodeContext context;
     private final NodeOptions options;
@@ -77,7 +79,8 @@ final class MemberPublisher {
      */
     void refuseIfWiped(PeerNetwork peers) {
         List<Member> members = decision.fresh() ? decision.members() : membership.members();
-        if (PeerProbe.probeAll(peers, members, self)) {
+        if (PeerProbe.probeAll(peers, members, self, PROBE_MILLIS).values().stream()
+                .anyMatch(Handshake.Reply::published)) {
             throw wiped();
         }
         serving = true;

@@ -1,6 +1,7 @@
 package org.pdtoolkit.member;
 
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -73,6 +74,7 @@ final class NodeParts {
     final RemovalShutdown removal;
     final HistoryTracker history;
     final ForeignPeers foreign;
+    final RivalCluster rival;
     final MemberService members;
     final SelfPromotion promotion;
     final GroupView view;
@@ -107,6 +109,7 @@ final class NodeParts {
         membership = new Membership(this::onMembers);
         removal = new RemovalShutdown(context, options, identity, membership, this::stopServing);
         foreign = new ForeignPeers(context, options.dataDir(), state, membership, removal);
+        rival = new RivalCluster(context, state, history);
         PeerCallbacks callbacks = callbacks();
         transport = environment.network(self, callbacks, options);
         log = openLog(applied);
@@ -149,7 +152,7 @@ final class NodeParts {
         promotion = new SelfPromotion(context, options.dataDir(), identity.memberId(), members);
         callbacks.connect(
                 new PeerCallbacks.Parts(
-                        consensus, inherited, publication, directory, members, snapshots));
+                        consensus, inherited, publication, directory, members, snapshots, rival));
         prepare(raft, rules, applied);
     }
 
@@ -189,8 +192,8 @@ final class NodeParts {
                     stored,
                     applied,
                     identity.memberId(),
-                    this::refuseIfReplaced,
-                    index -> history.forcedEntry(stored, index));
+                    this::checkForce,
+                    index -> history.forcedEntries(stored, index));
             StopMarker.onAbsent(options.dataDir());
             history.load(stored);
             return new RaftLog(stored, applied);
@@ -201,16 +204,16 @@ final class NodeParts {
     }
 
     /**
-     * Asks the peers whether this member was removed or superseded while it was down. After
-     * force-new-cluster it would dial nobody, and serve old data beside their cluster.
+     * Asks the peers whether this member may be forced, and whether it was removed or superseded
+     * while it was down. Afterwards it would dial nobody, and serve old data beside their cluster.
      */
-    private void refuseIfReplaced(List<Member> logged) {
+    private void checkForce(List<Member> logged, Set<Long> voters) {
         history.load(storage.log());
         List<Member> peers;
         try (OrderedStore.View stored = storage.ordered().view()) {
             peers = Stream.concat(StoredGroup.members(stored).stream(), logged.stream()).toList();
         }
-        PeerProbe.probeAll(transport, peers, identity.memberId());
+        ForceCheck.require(transport, peers, voters, identity.memberId(), storage.log());
         removal.requireNoReport();
     }
 

@@ -190,11 +190,17 @@ public final class NodeRuntime implements AutoCloseable {
         parts.guard.onFatal(failure);
     }
 
-    /**
-     * Adds a listener that runs once this member {@link MemberState#hasLeft}. It must not block.
-     */
+    /** Adds a listener that runs once this member is damaged or removed. It must not block. */
     public void onLeaving(Runnable listener) {
         CompletableFuture<Void> unused = damaged.runAfterEither(parts.removal.known(), listener);
+    }
+
+    /**
+     * Sets the listener that runs when this member enters or leaves {@link MemberState#CONTESTED}.
+     * It must not block.
+     */
+    public void onContest(Runnable listener) {
+        parts.rival.onChange(listener);
     }
 
     /** Enters {@link MemberState#STOPPING}. */
@@ -383,6 +389,9 @@ public final class NodeRuntime implements AutoCloseable {
         parts.kv.expire();
         parts.publication.publish();
         parts.foreign.poll();
+        if (parts.rival.isDue()) {
+            parts.apply.offer(parts.rival::update);
+        }
         parts.promotion.poll(parts.apply::offer);
         parts.inherited.poll(parts.apply::offer);
         parts.removal.poll();

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
 import org.pdtoolkit.member.fence.InheritedPromise;
+import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.group.Membership;
@@ -26,7 +27,8 @@ final class PeerCallbacks implements PeerHandler {
             MemberPublisher publication,
             PeerDirectory directory,
             MemberService members,
-            SnapshotTransfer snapshots) {}
+            SnapshotTransfer snapshots,
+            RivalCluster rival) {}
 
     private final NodeContext context;
     private final NodeOptions options;
@@ -65,9 +67,31 @@ final class PeerCallbacks implements PeerHandler {
     }
 
     @Override
-    public void onMessage(Message message) {
+    public void onMessage(Message message, EntryProof proof) {
         context.peers().received(message, context.now());
-        parts.consensus().step(message);
+        parts.consensus().step(message, proof);
+    }
+
+    @Override
+    public EntryProof proofFor(long peer) {
+        return state.proofFor(peer);
+    }
+
+    @Override
+    public EntryProof lastCommitted() {
+        return state.lastCommitted();
+    }
+
+    @Override
+    public void onCommitted(long peer, EntryProof entry) {
+        if (parts != null) {
+            parts.consensus().onPeerCommitted(peer, entry);
+        }
+    }
+
+    @Override
+    public boolean hasLiveLeader() {
+        return parts.consensus().hasLiveLeader();
     }
 
     @Override
@@ -166,12 +190,19 @@ final class PeerCallbacks implements PeerHandler {
         foreign.onForeignPeer(peer);
         if (parts != null) {
             parts.publication().onForeignPeer(peer);
+            parts.rival().onForeignPeer(peer);
         }
     }
 
     @Override
+    public void onRefusedCaller(ForeignPeer caller) {
+        parts.rival().onForeignPeer(caller);
+    }
+
+    @Override
     public SnapshotSink receiveSnapshot(Message message) {
-        return parts.snapshots().sink(message, parts.consensus()::step);
+        return parts.snapshots()
+                .sink(message, stored -> parts.consensus().step(stored, EntryProof.NONE));
     }
 
     @Override

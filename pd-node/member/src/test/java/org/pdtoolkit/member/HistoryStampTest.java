@@ -109,9 +109,16 @@ class HistoryStampTest {
         for (HistoryStamp stamp : STAMPS.values()) {
             byte[] bytes = stamp.encode().toArray();
             assertEquals(stamp, HistoryStamp.decode(bytes));
+            HistoryStamp outliving = stamp.withOutlived(-7);
+            assertEquals(outliving, HistoryStamp.decode(outliving.encode().toArray()));
             for (int length = 0; length < bytes.length; length++) {
                 byte[] part = Arrays.copyOf(bytes, length);
-                assertThrows(IllegalArgumentException.class, () -> HistoryStamp.decode(part));
+                if (length == bytes.length - Long.BYTES) {
+                    assertEquals(
+                            stamp, HistoryStamp.decode(part), "as the previous release sends it");
+                } else {
+                    assertThrows(IllegalArgumentException.class, () -> HistoryStamp.decode(part));
+                }
             }
         }
     }

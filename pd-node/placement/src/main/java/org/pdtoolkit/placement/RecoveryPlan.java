@@ -1,5 +1,6 @@
 package org.pdtoolkit.placement;
 
+import org.pdtoolkit.kv.machine.Command;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
@@ -26,11 +27,8 @@ public record RecoveryPlan(
     /** How far ahead of the clock timestamps continue, which is the tolerance for clock errors. */
     public static final long LEAD_MILLIS = 600_000;
 
-    /**
-     * The ids and revisions that each millisecond stands for. That is more than a cluster can use,
-     * and keeps both below 2^53, the limit of JSON parsers that use doubles, until the year 2112.
-     */
-    public static final long VALUES_PER_MILLI = 2_000;
+    /** The ids and revisions that each millisecond stands for. */
+    public static final long VALUES_PER_MILLI = Command.SkipRevisions.PER_MILLI;
 
     /** The keyspace ids to skip regardless of the age of the data. */
     public static final long KEYSPACE_IDS = 100_000;

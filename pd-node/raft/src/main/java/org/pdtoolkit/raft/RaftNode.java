@@ -2,6 +2,7 @@ package org.pdtoolkit.raft;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.pdtoolkit.raft.invariant.Invariant;
 import org.pdtoolkit.raft.tracker.Progress;
 import org.pdtoolkit.raft.tracker.ProgressTracker;
@@ -450,6 +451,18 @@ public final class RaftNode {
 
     public long lastIndex() {
         return raft.log().lastIndex();
+    }
+
+    /** Returns the term of a log entry, or 0 if it is compacted or beyond the end of the log. */
+    public long termAt(long index) {
+        return raft.log().termOrZero(index);
+    }
+
+    /** Returns a log entry, unless it is compacted or beyond the end of the log. */
+    public Optional<Entry> entry(long index) {
+        return Optional.ofNullable(
+                        index > lastIndex() ? null : raft.log().slice(index, index + 1, 0))
+                .map(entries -> entries.get(0));
     }
 
     /** Returns the target of the leader transfer in progress, or 0. */

@@ -95,24 +95,19 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
                             node.threads().timer().execute(this::poll);
                             node.threads().every(POLL_INTERVAL, this::poll);
                         });
+        node.runtime().onContest(() -> node.threads().timer().execute(this::poll));
     }
 
     static Call kindOf(MethodDescriptor<?, ?> method) {
         String name = method.getFullMethodName();
-        EndpointTable.Rule rule = EndpointTable.ofRpc(name);
         if (name.equals(MaintenanceGrpc.getSnapshotMethod().getFullMethodName())) {
             return Call.SNAPSHOT;
         }
         if (name.equals(PDGrpc.getGetMembersMethod().getFullMethodName())) {
             return Call.LEADER_LOOKUP;
         }
-        if (rule.own()) {
-            return Call.OWN;
-        }
-        if (!rule.local()) {
-            return Call.LEADER_RPC;
-        }
-        return WaitingCalls.waits(method) ? Call.WATCH : Call.STORE;
+        Call kind = EndpointTable.ofRpc(name).kind(Call.LEADER_RPC);
+        return kind == Call.STORE && WaitingCalls.waits(method) ? Call.WATCH : kind;
     }
 
     /** Returns the action of a state, with an eviction decided. */
@@ -206,9 +201,9 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
                 : ErrorCatalogue.NOT_LEADER.status();
     }
 
-    private static Status useAnother(MemberState state) {
+    private Status useAnother(MemberState state) {
         return Status.UNAVAILABLE.withDescription(
-                "this member is " + state.label() + "; use another member");
+                group.rival().orElse("this member is " + state.label() + "; use another member"));
     }
 
     private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status status) {
@@ -217,14 +212,14 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
     }
 
     /**
-     * Returns the HTTP API with the state of a member that has left in its responses. A proxy
-     * repeats a request whose 503 has that header, so a forwarded write, which may have run, gets
-     * none. The state is read first, for the same reason.
+     * Returns the HTTP API with the state of a member that is out of service in its responses. A
+     * proxy repeats a request whose 503 has that header, so a forwarded write, which may have run,
+     * gets none. The state is read first, for the same reason.
      */
     HttpHandler withState(HttpHandler api) {
         return call -> {
             MemberState state = group.memberState();
-            if (!state.hasLeft()) {
+            if (!state.isOutOfService()) {
                 return api.handle(call);
             }
             boolean mayRun =
@@ -238,7 +233,7 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
         };
     }
 
-    /** Runs periodically once the member has left. */
+    /** Runs periodically once the member has left, and when a contest begins or ends. */
     private synchronized void poll() {
         if (closed) {
             return;

@@ -256,6 +256,7 @@ final class PdNode implements AutoCloseable, ServiceManager.Service {
             case CATCHING_UP -> role(group) + "; catching up";
             case HANDING_OVER -> "handing over the leadership";
             case STOPPING -> "stopping";
+            case CONTESTED -> "refusing clients: " + group.rival().orElse("");
             case DAMAGED -> "left the cluster: " + group.storageDamage().orElseThrow();
             case REMOVED -> "removed; exits when its clients know another member";
         };

@@ -76,6 +76,11 @@ public interface Consensus {
         return Optional.empty();
     }
 
+    /** Returns the cause and the next step while this member is {@link MemberState#CONTESTED}. */
+    default Optional<String> rival() {
+        return Optional.empty();
+    }
+
     default MemberState memberState() {
         return storageDamage().isPresent() ? MemberState.DAMAGED : MemberState.SERVING;
     }

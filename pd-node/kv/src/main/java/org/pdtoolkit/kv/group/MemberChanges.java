@@ -40,7 +40,7 @@ public interface MemberChanges {
 
     /**
      * Hands over the leadership if {@code id} is this member, it leads and it may be removed. Never
-     * fails: a leader that cannot hand over removes itself.
+     * fails: a leader that cannot hand over removes itself, if the others have a quorum without it.
      *
      * @return whether this member has handed over, so that the next leader should remove it
      */

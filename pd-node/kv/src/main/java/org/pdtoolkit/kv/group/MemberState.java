@@ -16,24 +16,28 @@ public enum MemberState {
     HANDING_OVER,
     /** Has left the PD leader election after a signal, but is still a Raft member. */
     STOPPING,
+    /** Belongs to a new cluster, while an older one claims its address. */
+    CONTESTED,
     /** See {@link Consensus#storageDamage}. */
     DAMAGED,
     /** Knows of its removal, and stays while clients need it to find the other members. */
     REMOVED;
 
-    /** The HTTP response header with the {@link #label} of a member that {@link #hasLeft}. */
+    /**
+     * The HTTP response header with the {@link #label} of a member that {@link #isOutOfService}.
+     */
     public static final String HEADER = "PD-Member-State";
 
     /** What a call needs from the member that receives it. */
     public enum Call {
         /** A new gRPC connection of a client that would keep using it. */
         CONNECTION,
-        /** An RPC about this member, such as its status. */
+        /** An RPC or HTTP request about this member, such as its status. */
         OWN,
         SNAPSHOT,
         /** PD's {@code GetMembers}, from which clients learn the leader. */
         LEADER_LOOKUP,
-        /** Any other RPC that every member serves, such as a read or a write of a key. */
+        /** Any other call that every member serves, such as a read or a write of a key. */
         STORE,
         /** An RPC that every member serves and that stays open, such as a watch or a lock. */
         WATCH,
@@ -69,6 +73,12 @@ public enum MemberState {
                         case CONNECTION, OWN, SNAPSHOT, STORE, WATCH -> Action.SERVE;
                         case LEADER_RPC, HEALTH, WATCHDOG -> Action.SERVE;
                     };
+            case CONTESTED ->
+                    switch (call) {
+                        case OWN, SNAPSHOT, WATCHDOG -> Action.SERVE;
+                        case CONNECTION, LEADER_LOOKUP, STORE, WATCH -> Action.REFUSE;
+                        case LEADER_RPC, LEADER_HTTP, HEALTH -> Action.REFUSE;
+                    };
             case DAMAGED ->
                     switch (call) {
                         case OWN, SNAPSHOT, LEADER_LOOKUP, STORE -> Action.SERVE;
@@ -86,8 +96,8 @@ public enum MemberState {
         };
     }
 
-    /** Returns whether this process will follow no further leader, so that clients need another. */
-    public boolean hasLeft() {
+    /** Returns whether clients need another member. */
+    public boolean isOutOfService() {
         return actionFor(Call.HEALTH) == Action.REFUSE;
     }
 

@@ -86,6 +86,12 @@ public sealed interface Command {
      * the store has reached that revision. Release 0.3.0 cannot apply this command.
      */
     record SkipRevisions(long revision) implements Command {
+        /**
+         * The revisions that each millisecond of the clock stands for. That is more than a cluster
+         * can use, and stays below 2^53, the limit of JSON parsers that use doubles, until 2112.
+         */
+        public static final long PER_MILLI = 2_000;
+
         @Override
         public Kind kind() {
             return Kind.SKIP_REVISIONS;

@@ -50,6 +50,16 @@ public final class GroupState {
     private volatile HistoryStamp stamp = HistoryStamp.of(Lineage.NONE, 0);
     private final Map<Long, HistoryStamp> peerStamps = new ConcurrentHashMap<>();
 
+    private volatile EntryProof lastCommitted = EntryProof.NONE;
+
+    /** The entries to name in the messages to peers whose logs conflict with this one. */
+    private final Map<Long, EntryProof> conflicts = new ConcurrentHashMap<>();
+
+    /** Where each peer's log was last found to differ. Outlasts the peer's process. */
+    private final Map<Long, Long> diverged = new ConcurrentHashMap<>();
+
+    private volatile String rival;
+
     /** When the current leader became known, or {@link Long#MIN_VALUE} before the first leader. */
     private volatile long leaderSinceNanos = Long.MIN_VALUE;
 
@@ -128,6 +138,59 @@ public final class GroupState {
     /** Publishes the commit index. Called only on the consensus thread. */
     public void committed(long index) {
         committedIndex = index;
+    }
+
+    public EntryProof lastCommitted() {
+        return lastCommitted;
+    }
+
+    /** Publishes the last committed entry. Called only on the consensus thread. */
+    public void lastCommitted(EntryProof entry) {
+        lastCommitted = entry;
+    }
+
+    /** Returns the proof to send with a message to the peer. */
+    public EntryProof proofFor(long peer) {
+        return conflicts.isEmpty() ? lastCommitted : conflicts.getOrDefault(peer, lastCommitted);
+    }
+
+    /** Returns whether this member ignores the peer because their logs conflict. */
+    public boolean hasConflict(long peer) {
+        return !conflicts.isEmpty() && conflicts.containsKey(peer);
+    }
+
+    /** Records a conflict with the peer's log. Called only on the consensus thread. */
+    public void conflict(long peer, EntryProof own) {
+        conflicts.put(peer, own);
+        if (own.overrules()) {
+            diverged.put(peer, own.index());
+        }
+    }
+
+    public void endConflict(long peer) {
+        conflicts.remove(peer);
+    }
+
+    /** Records that the peer's committed entries up to the index show no conflict. */
+    public void onMatchingLog(long peer, long index) {
+        if (!diverged.isEmpty()) {
+            diverged.computeIfPresent(peer, (id, at) -> index >= at ? null : at);
+        }
+    }
+
+    /** Returns whether this member, as leader, has lacked entries of the peer's log. */
+    public boolean hasOverruled(long peer) {
+        return diverged.containsKey(peer);
+    }
+
+    /** Returns why this member refuses its clients in favor of an older cluster, if it does. */
+    public Optional<String> rival() {
+        return Optional.ofNullable(rival);
+    }
+
+    /** Sets the result of {@link #rival}, or clears it with {@code null}. */
+    public void rival(String reason) {
+        rival = reason;
     }
 
     public Fence fence() {

@@ -14,10 +14,25 @@ import org.pdtoolkit.kv.group.History.Origin;
  * @param joining whether the member was added to a running cluster and has no history yet
  * @param proposedId the id in the log entry that begins the history, committed or not; 0 if none
  * @param proposedTerm the term of that entry
+ * @param outlivedId the id of a restore that began while the member's cluster was serving, or 0
  */
 public record HistoryStamp(
-        Lineage lineage, long pdClusterId, boolean joining, long proposedId, long proposedTerm) {
+        Lineage lineage,
+        long pdClusterId,
+        boolean joining,
+        long proposedId,
+        long proposedTerm,
+        long outlivedId) {
     private static final int HEADER_BYTES = 1 + 3 * Long.BYTES;
+
+    public HistoryStamp(
+            Lineage lineage,
+            long pdClusterId,
+            boolean joining,
+            long proposedId,
+            long proposedTerm) {
+        this(lineage, pdClusterId, joining, proposedId, proposedTerm, 0);
+    }
 
     public static HistoryStamp of(Lineage lineage, long pdClusterId) {
         return new HistoryStamp(lineage, pdClusterId, false, lineage.id(), lineage.term());
@@ -43,6 +58,24 @@ public record HistoryStamp(
         return isPending()
                 ? new HistoryStamp(lineage, pdClusterId, joining, proposed.id(), proposed.term())
                 : this;
+    }
+
+    public HistoryStamp withOutlived(long restoreId) {
+        return new HistoryStamp(lineage, pdClusterId, joining, proposedId, proposedTerm, restoreId);
+    }
+
+    /** Returns whether {@code other} was restored while this member's cluster kept serving. */
+    public boolean hasOutlived(HistoryStamp other) {
+        return outlivedId != 0 && outlivedId == other.lineage.id();
+    }
+
+    /** Returns whether empty members have begun this history after {@code other} had begun. */
+    public boolean isBootstrappedAfter(HistoryStamp other) {
+        return lineage.hasBegun()
+                && lineage.origin() == Origin.BOOTSTRAP
+                && other.lineage.hasBegun()
+                && !accepts(other)
+                && other.lineage.startedMillis() < lineage.startedMillis();
     }
 
     /** Returns whether the logs of the two members begin different histories. Symmetric. */
@@ -109,7 +142,7 @@ public record HistoryStamp(
     public Bytes encode() {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).put((byte) (joining ? 1 : 0));
         header.putLong(pdClusterId).putLong(proposedId).putLong(proposedTerm);
-        return Bytes.wrap(header.array()).concat(lineage.encode());
+        return Bytes.wrap(header.array()).concat(lineage.encode()).concat(Bytes.ofLong(outlivedId));
     }
 
     /**
@@ -122,6 +155,12 @@ public record HistoryStamp(
         Lineage lineage = Lineage.decode(Bytes.copyOf(bytes, HEADER_BYTES, bytes.length));
         ByteBuffer in = ByteBuffer.wrap(bytes);
         boolean joining = in.get() != 0;
-        return new HistoryStamp(lineage, in.getLong(), joining, in.getLong(), in.getLong());
+        int end = HEADER_BYTES + lineage.encode().size();
+        if (bytes.length > end && bytes.length < end + Long.BYTES) {
+            throw new IllegalArgumentException("the peer's history is truncated");
+        }
+        long outlivedId = bytes.length == end ? 0 : in.getLong(end);
+        return new HistoryStamp(
+                lineage, in.getLong(), joining, in.getLong(), in.getLong(), outlivedId);
     }
 }

@@ -29,6 +29,12 @@ public record Lineage(
     /** The record's key in {@link Space#META}. It sorts after all other keys. */
     public static final Bytes KEY = Bytes.utf8("~history");
 
+    /**
+     * The key in {@link Space#META} with which a restore asks the first leader to skip revisions.
+     * The start of the history deletes it.
+     */
+    public static final Bytes SKIP_REVISIONS = Bytes.utf8("~first-leader-skips-revisions");
+
     /** The lineage of a member without data. */
     public static final Lineage NONE = new Lineage(0, Origin.BOOTSTRAP, 0, List.of(), 0, 0);
 

@@ -17,6 +17,7 @@ import org.pdtoolkit.member.disk.RaftLog;
 import org.pdtoolkit.member.fence.FastFailover;
 import org.pdtoolkit.member.fence.FenceHeartbeats;
 import org.pdtoolkit.member.fence.VoterPromise;
+import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.GroupState;
 import org.pdtoolkit.member.group.MemberChange;
 import org.pdtoolkit.member.group.MembershipRules;
@@ -78,6 +79,7 @@ public final class ConsensusLoop implements Worker {
     private final HistoryProposal history;
     private final ElectionTrace trace;
     private final LeaderHandover handover;
+    private final DivergenceCheck divergence;
 
     private final Set<CompletableFuture<Void>> transfers = ConcurrentHashMap.newKeySet();
     private volatile boolean running = true;
@@ -130,6 +132,7 @@ public final class ConsensusLoop implements Worker {
                         options.electionTicks(),
                         this::stepNow);
         this.reads = new ReadRounds(context, raft);
+        this.divergence = new DivergenceCheck(context, raft, state, transport, apply);
         this.history = new HistoryProposal(state, log, apply.history().proposalIndex());
         this.fence =
                 new FenceHeartbeats(
@@ -159,12 +162,35 @@ public final class ConsensusLoop implements Worker {
     }
 
     /** Queues a message from a peer. Drops the message if the mailbox is full. */
-    public void step(Message message) {
-        if (!FenceHeartbeats.matches(message)
-                || !fence.receive(
-                        message, context.now() - tickedNanos <= options.diskFenceNanos())) {
-            mailbox.offer(() -> onMessage(message));
+    public void step(Message message, EntryProof proof) {
+        boolean forFence = FenceHeartbeats.matches(message);
+        // A voter that has committed no entry of this leader may have another log.
+        boolean inDoubt =
+                state.hasConflict(message.from())
+                        || (message.type() == MessageType.HEARTBEAT_RESP
+                                && proof.isCommitted()
+                                && proof.term() != message.term());
+        if (!forFence || inDoubt || !passToFence(message)) {
+            mailbox.offer(() -> onMessage(message, proof, forFence && inDoubt));
         }
+    }
+
+    private boolean passToFence(Message message) {
+        return fence.receive(message, context.now() - tickedNanos <= options.diskFenceNanos());
+    }
+
+    /** Reports a peer's last committed entry before its first message; see {@link #step}. */
+    public void onPeerCommitted(long peer, EntryProof entry) {
+        mailbox.offer(() -> divergence.onCommitted(peer, entry));
+    }
+
+    /** Returns whether this member leads a quorum, or has just heard from its leader. */
+    public boolean hasLiveLeader() {
+        GroupState.SoftState soft = state.softState();
+        long now = context.now();
+        return soft.role() == Role.LEADER
+                ? state.fence().holdsAt(now)
+                : soft.leader() != 0 && promise.silentMillis(now) < options.promiseMillis();
     }
 
     /**
@@ -332,6 +358,7 @@ public final class ConsensusLoop implements Worker {
         promise.tick(context.now()).forEach(this::prepareAndStep);
         pollFailover();
         reads.retryStale();
+        divergence.tick();
         if (raft.role() == Role.LEADER) {
             if (state.leadingTerm() == raft.term()) {
                 openFence(); // A rejected removal of this member leaves the fence closed.
@@ -355,16 +382,20 @@ public final class ConsensusLoop implements Worker {
         stepNow(request);
     }
 
-    private void onMessage(Message message) {
-        if (!MessageChecks.isAcceptable(message, apply)) {
-            return;
-        }
-        if (MessageChecks.showsLostData(message, raft)) {
+    private boolean admits(Message message, EntryProof proof) {
+        try {
+            return MessageChecks.isAcceptable(message, apply)
+                    && !(message.type() == MessageType.APP && isFromRival(message))
+                    && divergence.admits(message, proof);
+        } catch (LostDataException e) {
             running = false;
-            context.onFatal().accept(new LostDataException(message.commit(), raft.lastIndex()));
-            return;
+            context.onFatal().accept(e);
+            return false;
         }
-        if (message.type() == MessageType.APP && isFromRival(message)) {
+    }
+
+    private void onMessage(Message message, EntryProof proof, boolean forFence) {
+        if (!admits(message, proof) || (forFence && passToFence(message))) {
             return;
         }
         if (!promise.admits(message, context.now())) {
@@ -439,6 +470,7 @@ public final class ConsensusLoop implements Worker {
             history.clear();
         }
         history.onAppend(ready.entries());
+        divergence.onReady(ready.entries());
         List<Message> late = sendEarly(ready);
         if (!ready.snapshot().isEmpty()) {
             installing = true;
@@ -485,7 +517,7 @@ public final class ConsensusLoop implements Worker {
         boolean logWritten = ready.entries().isEmpty() && ready.snapshot().isEmpty();
         List<Message> late = new ArrayList<>();
         for (Message original : ready.messages()) {
-            Message message = trace.onSending(original);
+            Message message = divergence.onSending(trace.onSending(original));
             if (EarlyMessages.maySendEarly(raft.role(), message.type(), logWritten)) {
                 context.peers().sent(message, context.now());
                 transport.send(List.of(message));

@@ -183,7 +183,7 @@ public final class HistoryReader {
     HistoryStamp stamp(HistoryStamp before) {
         Lineage lineage = lineage();
         if (lineage.hasBegun()) {
-            return HistoryStamp.of(lineage, pdClusterId);
+            return HistoryStamp.of(lineage, pdClusterId).withOutlived(before.outlivedId());
         }
         return new HistoryStamp(
                 lineage,

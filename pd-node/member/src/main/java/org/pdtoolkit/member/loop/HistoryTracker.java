@@ -1,13 +1,16 @@
 package org.pdtoolkit.member.loop;
 
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.group.History.Origin;
+import org.pdtoolkit.kv.machine.Command;
 import org.pdtoolkit.kv.machine.KvMachine;
 import org.pdtoolkit.member.disk.LogScan;
 import org.pdtoolkit.member.group.GroupState;
@@ -46,6 +49,9 @@ public final class HistoryTracker {
     /** Whether the log has, or had, the entry that begins the history of a bootstrap. */
     private boolean bootstrapLogged;
 
+    /** Whether a restore has asked for {@link Lineage#SKIP_REVISIONS}. */
+    private volatile boolean skipsRevisions;
+
     private long proposalIndex;
     private volatile boolean recorded;
     private volatile Set<Long> publishedInLog = Set.of();
@@ -65,18 +71,37 @@ public final class HistoryTracker {
         this.newId = new SplittableRandom(seed).nextLong() | 1;
     }
 
-    /** Returns the entry that begins the history of force-new-cluster at the given index. */
-    public byte[] forcedEntry(LogStore log, long index) {
+    /**
+     * Returns the entries that begin the history of force-new-cluster at the given index. Call
+     * after {@link #load}.
+     */
+    public List<byte[]> forcedEntries(LogStore log, long index) {
         HistoryReader reader = reader();
         reader.follow(log, store.applied().index(), log.lastIndex());
-        Lineage forced = reader.lineage().successor(Origin.FORCED, index);
-        return HistoryEntry.encode(forced.begin(newId, environment.wallMillis(), 0));
+        // PD skips revisions together with its ids and timestamps.
+        boolean skips = state.stamp().pdClusterId() == 0;
+        return begin(
+                reader.lineage().successor(Origin.FORCED, skips ? index + 1 : index), 0, skips);
+    }
+
+    /** The skip comes first, so that a history that has begun never reuses a lost revision. */
+    private List<byte[]> begin(Lineage pending, long term, boolean skips) {
+        long now = environment.wallMillis();
+        byte[] entry = HistoryEntry.encode(pending.begin(newId, now, term));
+        if (!skips) {
+            return List.of(entry);
+        }
+        Command skip = new Command.SkipRevisions(now * Command.SkipRevisions.PER_MILLI);
+        return List.of(new Envelope(Envelope.Kind.KV, 0, skip.encode()).encode(), entry);
     }
 
     /** Reads the history at the start, before any peer can connect. */
     public void load(LogStore log) {
         HistoryReader reader = reader();
         reader.follow(log, store.applied().index(), log.hardState().commit());
+        try (OrderedStore.View view = store.view()) {
+            skipsRevisions = view.get(Space.META, Lineage.SKIP_REVISIONS) != null;
+        }
         replayIndex = reader.decidedIndex();
         publishedInLog = reader.published();
         recorded = reader.isRecorded();
@@ -127,10 +152,9 @@ public final class HistoryTracker {
         return publishedInLog.contains(member);
     }
 
-    /** Returns the entry with which a leader begins a pending history. Thread-safe. */
-    byte[] firstEntry(long term) {
-        Lineage pending = state.stamp().lineage();
-        return HistoryEntry.encode(pending.begin(newId, environment.wallMillis(), term));
+    /** Returns the entries with which a leader begins a pending history. Thread-safe. */
+    List<byte[]> firstEntries(long term) {
+        return begin(state.stamp().lineage(), term, skipsRevisions);
     }
 
     /**
@@ -155,6 +179,9 @@ public final class HistoryTracker {
         boolean takesEffect = reader.accept(begun);
         if (takesEffect) {
             batch.put(Space.META, Lineage.KEY, begun.encode());
+            if (begun.origin() != Origin.BOOTSTRAP) {
+                batch.delete(Space.META, Lineage.SKIP_REVISIONS);
+            }
         }
         store.commit(batch, at);
         if (takesEffect) {
@@ -181,6 +208,12 @@ public final class HistoryTracker {
         HistoryReader reader = reader();
         recorded = reader.isRecorded();
         state.updateStamp(reader::stamp);
+    }
+
+    /** Returns whether the data has PD's record of the bootstrap by the first store. */
+    public boolean hasStores() {
+        String key = "/pd/" + Long.toUnsignedString(state.stamp().pdClusterId()) + "/raft";
+        return machine.range(Op.Range.of(Bytes.utf8(key))).first() != null;
     }
 
     private HistoryReader reader() {

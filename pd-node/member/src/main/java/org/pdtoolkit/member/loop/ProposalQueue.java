@@ -60,7 +60,7 @@ final class ProposalQueue {
     void beginHistory() {
         if (raft.role() == Role.LEADER && begunTerm != raft.term() && state.stamp().isPending()) {
             begunTerm = raft.term();
-            raft.propose(List.of(apply.history().firstEntry(begunTerm)));
+            raft.propose(apply.history().firstEntries(begunTerm));
         }
     }
 

@@ -2,6 +2,7 @@ package org.pdtoolkit.member.peer;
 
 import java.util.List;
 import org.pdtoolkit.kv.group.History;
+import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
 
 /**
@@ -16,8 +17,15 @@ public final class Handshake {
      * @param refusal {@code null} if the dialler may continue
      * @param published whether the acceptor knows that the dialler has published its client URLs
      * @param stamp the acceptor's history
+     * @param led whether the acceptor has a live leader
+     * @param committed the acceptor's last committed entry
      */
-    public record Reply(Refusal refusal, boolean published, HistoryStamp stamp) {}
+    public record Reply(
+            Refusal refusal,
+            boolean published,
+            HistoryStamp stamp,
+            boolean led,
+            EntryProof committed) {}
 
     private Handshake() {}
 
@@ -46,7 +54,11 @@ public final class Handshake {
                 && !mine.accepts(HistoryStamp.ofOldRelease(pdClusterId))) {
             refusal = Refusal.WRONG_DATA;
         }
-        return new Reply(refusal, refusal == null && handler.hasPublished(caller.memberId()), mine);
+        if (refusal != null) {
+            return new Reply(refusal, false, mine, false, EntryProof.NONE);
+        }
+        boolean published = handler.hasPublished(caller.memberId());
+        return new Reply(null, published, mine, handler.hasLiveLeader(), handler.lastCommitted());
     }
 
     /**
@@ -82,6 +94,8 @@ public final class Handshake {
         }
         if (refusal != null) {
             handler.onForeignPeer(new ForeignPeer(peer, List.of(url), theirs, refusal, true));
+        } else {
+            handler.onCommitted(peer, reply.committed());
         }
         return refusal == null;
     }

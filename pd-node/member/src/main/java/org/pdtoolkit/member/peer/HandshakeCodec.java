@@ -2,6 +2,7 @@ package org.pdtoolkit.member.peer;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
 
 /**
@@ -14,18 +15,37 @@ final class HandshakeCodec {
      *
      * @param keepsAlive whether the peer supports ALIVE frames
      * @param comparesHistory whether the peer supports HISTORY frames
+     * @param comparesLogs whether the peer supports PROVEN frames
      */
     record Response(
             Handshake.Reply reply,
             int promiseMillis,
             boolean keepsAlive,
-            boolean comparesHistory) {}
+            boolean comparesHistory,
+            boolean comparesLogs) {}
+
+    private static final int PUBLISHED = 1;
+    private static final int COMPARES_LOGS = 2;
+    private static final int LED = 4;
 
     private HandshakeCodec() {}
 
     static void writeWelcome(ByteBuf out, Handshake.Reply reply, int promiseMillis) {
-        out.writeByte(reply.published() ? 1 : 0).writeInt(promiseMillis).writeByte(1);
-        writeStamp(out, reply.stamp());
+        out.writeByte(
+                COMPARES_LOGS | (reply.published() ? PUBLISHED : 0) | (reply.led() ? LED : 0));
+        writeStamp(out.writeInt(promiseMillis).writeByte(1), reply.stamp());
+        out.writeBytes(reply.committed().encode());
+    }
+
+    /** Removes the proof from the end of a payload, and returns it. */
+    static EntryProof takeProof(ByteBuf in) {
+        if (in.readableBytes() < EntryProof.BYTES) {
+            throw new IllegalArgumentException("the peer's log entry proof is truncated");
+        }
+        int from = in.writerIndex() - EntryProof.BYTES;
+        EntryProof proof = EntryProof.decode(in.nioBuffer(from, EntryProof.BYTES));
+        in.writerIndex(from);
+        return proof;
     }
 
     static void writeRefusal(ByteBuf out, Refusal refusal, HistoryStamp stamp) {
@@ -56,12 +76,16 @@ final class HandshakeCodec {
         int promiseMillis = welcome ? in.readInt() : 0;
         boolean keepsAlive = welcome && in.isReadable();
         in.skipBytes(keepsAlive ? 1 : 0);
+        boolean comparesLogs = welcome && (first & COMPARES_LOGS) != 0;
+        EntryProof committed = comparesLogs ? takeProof(in) : EntryProof.NONE;
         boolean stamped = in.isReadable();
         Handshake.Reply reply =
                 new Handshake.Reply(
                         welcome ? null : Refusal.of(first),
-                        welcome && (first & 1) != 0,
-                        stamped ? readStamp(in) : HistoryStamp.ofOldRelease(0));
-        return new Response(reply, promiseMillis, keepsAlive, stamped);
+                        welcome && (first & PUBLISHED) != 0,
+                        stamped ? readStamp(in) : HistoryStamp.ofOldRelease(0),
+                        welcome && (first & LED) != 0,
+                        committed);
+        return new Response(reply, promiseMillis, keepsAlive, stamped, comparesLogs);
     }
 }

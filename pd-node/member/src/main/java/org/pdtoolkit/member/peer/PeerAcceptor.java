@@ -1,5 +1,6 @@
 package org.pdtoolkit.member.peer;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
@@ -58,6 +60,9 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
      * do not.
      */
     private boolean keptAlive;
+
+    /** Takes the history of a dialler whose HELLO was refused; otherwise {@code null}. */
+    private Consumer<HistoryStamp> refused;
 
     /** Whether the connection is closing. Frames that were already read are then ignored. */
     private boolean ended;
@@ -107,7 +112,9 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     }
 
     private void onHandshakeDeadline(ChannelHandlerContext context) {
-        if (hello == null && !ended) {
+        if (refused != null) {
+            context.close();
+        } else if (hello == null && !ended) {
             exceptionCaught(context, ReadTimeoutException.INSTANCE);
         }
     }
@@ -116,6 +123,16 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     protected void channelRead0(ChannelHandlerContext context, PeerFrame frame) {
         if (ended) {
             frame.payload().release();
+        } else if (refused != null) {
+            try {
+                if (frame.type() == PeerFrame.Type.HISTORY) {
+                    refused.accept(HandshakeCodec.readStamp(frame.payload()));
+                }
+            } finally {
+                frame.payload().release();
+                ended = true;
+                context.close();
+            }
         } else if (hello == null) {
             try {
                 handleHello(context, frame);
@@ -203,7 +220,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
         }
         compared = mine;
         if (!Handshake.admit(handler, hello.from(), hello.urls(), theirs)) {
-            sendRefusal(context, Refusal.WRONG_DATA);
+            refuseAndClose(context, Refusal.WRONG_DATA);
             return false;
         }
         if (first) {
@@ -231,17 +248,30 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
                             : "the caller has the data or the --initial-cluster of another cluster;"
                                     + " run 'pdctl recover' with the client URLs of all members");
         }
-        sendRefusal(context, refusal);
+        if (refusal == Refusal.REMOVED) {
+            refuseAndClose(context, refusal);
+            return;
+        }
+        // Wait for the caller's history, because an older cluster may claim this address.
+        refused =
+                stamp ->
+                        handler.onRefusedCaller(
+                                new ForeignPeer(
+                                        caller.from(), caller.urls(), stamp, refusal, false));
+        context.writeAndFlush(refusalFrame(context, refusal), context.voidPromise());
     }
 
-    private void sendRefusal(ChannelHandlerContext context, Refusal refusal) {
+    private void refuseAndClose(ChannelHandlerContext context, Refusal refusal) {
         ended = true;
-        context.writeAndFlush(
-                        PeerFrame.encode(
-                                context.alloc(),
-                                PeerFrame.Type.REFUSED,
-                                out -> HandshakeCodec.writeRefusal(out, refusal, handler.stamp())))
+        context.writeAndFlush(refusalFrame(context, refusal))
                 .addListener(ChannelFutureListener.CLOSE);
+    }
+
+    private ByteBuf refusalFrame(ChannelHandlerContext context, Refusal refusal) {
+        return PeerFrame.encode(
+                context.alloc(),
+                PeerFrame.Type.REFUSED,
+                out -> HandshakeCodec.writeRefusal(out, refusal, handler.stamp()));
     }
 
     private void keepAlive(ChannelHandlerContext context) {
@@ -252,10 +282,12 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
     }
 
     private void receive(PeerFrame frame) {
-        if (frame.type() != PeerFrame.Type.MESSAGE) {
+        boolean proven = frame.type() == PeerFrame.Type.PROVEN;
+        if (!proven && frame.type() != PeerFrame.Type.MESSAGE) {
             throw new IllegalArgumentException(
                     "a " + frame.type() + " frame is not allowed on a message stream");
         }
+        EntryProof proof = proven ? HandshakeCodec.takeProof(frame.payload()) : EntryProof.NONE;
         Message message = MessageCodec.decode(frame.payload());
         if (message.type() == MessageType.SNAP) {
             throw new IllegalArgumentException("SNAP message outside a snapshot stream");
@@ -279,7 +311,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
                                 + handler.nameOf(hello.from()));
             }
         }
-        handler.onMessage(message);
+        handler.onMessage(message, proof);
     }
 
     @Override

@@ -54,12 +54,11 @@ final class PeerCall implements AutoCloseable {
     }
 
     /**
-     * Performs the whole handshake, and returns whether the peer knows that this member has
-     * published its client URLs.
+     * Performs the whole handshake, and returns the response.
      *
      * @throws IOException also if either member refuses the other
      */
-    boolean open(Hello hello, PeerHandler handler, URI url) throws IOException {
+    Handshake.Reply open(Hello hello, PeerHandler handler, URI url) throws IOException {
         boolean peerPublished = handler.hasPublished(hello.to());
         HandshakeCodec.Response response = sendHello(hello);
         Handshake.Reply reply = response.reply();
@@ -70,7 +69,7 @@ final class PeerCall implements AutoCloseable {
         if (response.comparesHistory() && hello.stream() != PeerFrame.Stream.PROBE) {
             send(PeerFrame.Type.HISTORY, body -> HandshakeCodec.writeStamp(body, handler.stamp()));
         }
-        return reply.published();
+        return reply;
     }
 
     HandshakeCodec.Response sendHello(Hello hello) throws IOException {

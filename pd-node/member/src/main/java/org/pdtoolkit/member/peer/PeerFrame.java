@@ -17,11 +17,15 @@ import java.util.zip.CRC32C;
  *  +--------+------+--------+----------
  *  HELLO     stream (1) cluster (8) PD cluster (8) from (8) to (8) promise in ms (4)
  *            count (1) of URLs, each length (2) text (UTF-8)
- *  WELCOME   flags (1): bit 0, the dialler has published its attributes; promise in ms (4);
- *            one more byte if the sender supports ALIVE; then its history, if it supports HISTORY
+ *  WELCOME   flags (1): bit 0, the dialler has published its attributes; bit 1, the sender
+ *            supports PROVEN; bit 2, it has a live leader; promise in ms (4); one more byte if the
+ *            sender supports ALIVE; its history, if it supports HISTORY; with bit 1, the proof
+ *            of its last committed entry
  *  REFUSED   reason (1) history
- *  HISTORY   the dialler's history. Follows WELCOME, and is repeated when it changes
+ *  HISTORY   the dialler's history. Follows WELCOME or REFUSED, and is repeated when it changes
  *  MESSAGE   a Raft message, {@link MessageCodec}
+ *  PROVEN    a Raft message and a proof: index (8) term (8) checksum (4) term of the commit (8)
+ *            whether the sender overrules the receiver (1)
  *  CHUNK     part of a snapshot's content           END   empty; the content is complete
  *  ACCEPTED  empty; the receiver has persisted the snapshot
  *  ALIVE     empty; keep-alive on a message stream, {@link KeepAlive}. The dialler sends the
@@ -48,7 +52,8 @@ record PeerFrame(Type type, ByteBuf payload) {
         END,
         ACCEPTED,
         ALIVE,
-        HISTORY;
+        HISTORY,
+        PROVEN;
 
         private static final Type[] ALL = values();
 
@@ -64,8 +69,7 @@ record PeerFrame(Type type, ByteBuf payload) {
         BULK,
         SNAPSHOT,
         /**
-         * A connection that only asks whether the connecting member has published its name and
-         * client URLs before. The result is a flag in the WELCOME frame.
+         * A connection that only asks for the WELCOME frame, before a start that cannot be undone.
          */
         PROBE;
 

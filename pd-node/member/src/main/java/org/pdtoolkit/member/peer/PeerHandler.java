@@ -4,6 +4,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.Snapshot;
@@ -16,8 +17,19 @@ public interface PeerHandler {
     /** Returns the response body for {@code /version} on the peer port. */
     String versionJson();
 
-    /** Delivers a Raft message addressed to this member. */
-    void onMessage(Message message);
+    /** Delivers a Raft message addressed to this member, with the sender's proof. */
+    void onMessage(Message message, EntryProof proof);
+
+    /** Returns the proof to send with a message to {@code peer}. */
+    EntryProof proofFor(long peer);
+
+    EntryProof lastCommitted();
+
+    /** Reports the last committed entry of a peer that has accepted this member's connection. */
+    default void onCommitted(long peer, EntryProof entry) {}
+
+    /** Returns whether this member leads a quorum, or has just heard from its leader. */
+    boolean hasLiveLeader();
 
     /** Returns a member's name for log messages. */
     String nameOf(long member);
@@ -84,6 +96,9 @@ public interface PeerHandler {
 
     /** Reports a connection that was refused by either side, except for a removal. */
     void onForeignPeer(ForeignPeer peer);
+
+    /** Reports a caller that expects another cluster or member at this address. */
+    default void onRefusedCaller(ForeignPeer caller) {}
 
     /**
      * Receives the data of an incoming snapshot. Called on the "snapshot-in" thread, and may block.

@@ -69,6 +69,7 @@ final class PeerLink {
     /** The history last sent on {@link #ready}, or {@code null} if the peer does not compare it. */
     private volatile HistoryStamp announced;
 
+    private volatile boolean comparesLogs;
     private volatile URI readyUrl;
     private volatile long readyNanos;
     private volatile boolean closed;
@@ -219,9 +220,18 @@ final class PeerLink {
         announced = stamp;
     }
 
-    private static ByteBuf encode(Channel channel, Message message) {
+    private ByteBuf encode(Channel channel, Message message) {
+        // A forwarded message names its first sender, to whom the proof would be attributed.
+        boolean proven = comparesLogs && message.from() == self.memberId();
         return PeerFrame.encode(
-                channel.alloc(), PeerFrame.Type.MESSAGE, out -> MessageCodec.encode(message, out));
+                channel.alloc(),
+                proven ? PeerFrame.Type.PROVEN : PeerFrame.Type.MESSAGE,
+                out -> {
+                    MessageCodec.encode(message, out);
+                    if (proven) {
+                        out.writeBytes(handler.proofFor(peer).encode());
+                    }
+                });
     }
 
     /** Sends all queued frames in one write, because each write wakes up the event loop. */
@@ -438,8 +448,9 @@ final class PeerLink {
             Handshake.Reply reply = response.reply();
             boolean usable = Handshake.onReply(handler, peer, url.toString(), peerPublished, reply);
             announced = null;
-            if (reply.refusal() == null && response.comparesHistory()) {
-                // Also after a mismatch, so that the peer can log what it met.
+            comparesLogs = response.comparesLogs();
+            if (response.comparesHistory()) {
+                // Also after a mismatch or a refusal, so that the peer knows what it has met.
                 announce(context.channel());
             }
             if (!usable) {

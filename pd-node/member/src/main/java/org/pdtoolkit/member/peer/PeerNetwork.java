@@ -78,13 +78,13 @@ public interface PeerNetwork extends AutoCloseable {
     void flush();
 
     /**
-     * Asks the peer at {@code url} whether this member has already published its name and client
-     * URLs, and passes the response to {@link Handshake#onReply}. Each network operation blocks for
-     * at most {@code timeoutMillis}.
+     * Performs a handshake with the peer at {@code url}, passes the response to {@link
+     * Handshake#onReply}, and returns it. Each network operation blocks for at most {@code
+     * timeoutMillis}.
      *
      * @throws IOException if the peer does not respond, or either member refuses the other
      */
-    boolean probePublished(URI url, long peer, int timeoutMillis) throws IOException;
+    Handshake.Reply probe(URI url, long peer, int timeoutMillis) throws IOException;
 
     @Override
     void close();

@@ -392,7 +392,7 @@ public final class PeerTransport implements PeerNetwork {
     }
 
     @Override
-    public boolean probePublished(URI url, long peer, int timeoutMillis) throws IOException {
+    public Handshake.Reply probe(URI url, long peer, int timeoutMillis) throws IOException {
         // Allow more time with TLS: a JVM's first handshake is slow because of class loading.
         int millis =
                 tls == null ? timeoutMillis : Math.max(timeoutMillis, timeouts.handshakeMillis());

@@ -6,7 +6,10 @@ public enum Refusal {
     WRONG_MEMBER("has a different member id than expected"),
     REMOVED("reports that this member was removed from the cluster"),
     WRONG_DATA("holds data of another history"),
-    DATA_LOST("and this member have run together, but one of them has lost that data");
+    DATA_LOST("and this member have run together, but one of them has lost that data"),
+    DIVERGED(
+            "is intact, and has log entries that the leader lacks, because another voter was"
+                    + " started from an older copy of its data");
 
     private static final Refusal[] ALL = values();
     private final String text;

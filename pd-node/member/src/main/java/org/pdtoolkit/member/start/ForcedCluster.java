@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -73,9 +73,9 @@ public final class ForcedCluster {
      * Removes the other members if force-new-cluster is set and has not been applied yet. Call at
      * every start.
      *
-     * @param check runs before the log is changed, and may throw. Its argument has the members that
-     *     the unapplied entries add or update
-     * @param historyEntry creates the entry that begins the new history, given its index
+     * @param check runs before the log is changed, and may throw. Its arguments are the members
+     *     that the unapplied entries add or update, and the voters at the end of the log
+     * @param historyEntries creates the entries that begin the new history, given the first index
      * @throws NodeStartException if this member was removed, or the marker file cannot be written
      *     or deleted
      */
@@ -84,8 +84,8 @@ public final class ForcedCluster {
             LogStore log,
             AppliedState applied,
             long self,
-            Consumer<List<Member>> check,
-            LongFunction<byte[]> historyEntry) {
+            BiConsumer<List<Member>, Set<Long>> check,
+            LongFunction<List<byte[]>> historyEntries) {
         Path marker = options.dataDir().resolve(MARKER);
         try {
             if (!options.forceNewCluster()) {
@@ -104,7 +104,7 @@ public final class ForcedCluster {
                 // two steps the removal is repeated, which is safe because no new member can have
                 // joined yet.
                 DurableFiles.createDirectories(options.dataDir());
-                removeOthers(log, applied, self, check, historyEntry);
+                removeOthers(log, applied, self, check, historyEntries);
                 LostDataGuard.accept(options.dataDir());
                 DurableFiles.replace(marker, MARKER_TEXT.getBytes(StandardCharsets.UTF_8));
             }
@@ -118,8 +118,8 @@ public final class ForcedCluster {
             LogStore log,
             AppliedState applied,
             long self,
-            Consumer<List<Member>> check,
-            LongFunction<byte[]> historyEntry) {
+            BiConsumer<List<Member>, Set<Long>> check,
+            LongFunction<List<byte[]>> historyEntries) {
         Members members = new Members(ConfStateCodec.decode(applied.confState()));
         LogScan.after(log, applied.index()).forEach(members::follow);
         if (!members.all.contains(self)) {
@@ -127,7 +127,9 @@ public final class ForcedCluster {
                     "--force-new-cluster: this member was removed from the cluster, so"
                             + " its data cannot be used; use the data dir of another member");
         }
-        check.accept(members.logged);
+        Set<Long> voters = new LinkedHashSet<>(members.all);
+        voters.removeAll(members.learners);
+        check.accept(members.logged, voters);
         long term = Math.max(log.hardState().term(), log.term(log.lastIndex()));
         List<LogRecord> records = new ArrayList<>();
         for (ConfChange change : members.changes(self)) {
@@ -139,8 +141,9 @@ public final class ForcedCluster {
                             Bytes.wrap(change.encode())));
         }
         long index = log.lastIndex() + 1 + records.size();
-        Bytes history = Bytes.wrap(historyEntry.apply(index));
-        records.add(new LogRecord(term, index, EntryType.NORMAL.ordinal(), history));
+        for (byte[] data : historyEntries.apply(index)) {
+            records.add(new LogRecord(term, index++, EntryType.NORMAL.ordinal(), Bytes.wrap(data)));
+        }
         long vote = term == log.hardState().term() ? log.hardState().vote() : 0;
         log.append(new HardState(term, vote, log.lastIndex() + records.size()), records);
         LOG.warn(

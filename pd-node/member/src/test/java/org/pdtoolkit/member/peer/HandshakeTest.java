@@ -7,6 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.kv.group.History.Origin;
+import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.group.Lineage;
 
@@ -40,7 +41,8 @@ class HandshakeTest {
         try (TestPeer member = new TestPeer(1, PeerTransport.Timeouts.DEFAULT, 1L, 2L)) {
             member.stamp = HistoryStamp.of(DATA.get(own), 0);
             HistoryStamp theirs = HistoryStamp.of(DATA.get(peers), 0);
-            Handshake.Reply reply = new Handshake.Reply(Refusal.REMOVED, false, theirs);
+            Handshake.Reply reply =
+                    new Handshake.Reply(Refusal.REMOVED, false, theirs, false, EntryProof.NONE);
 
             assertFalse(Handshake.onReply(member, 2, "http://pd2:2380", false, reply));
             assertEquals(removed, member.ownRemoval.getCount() == 0);

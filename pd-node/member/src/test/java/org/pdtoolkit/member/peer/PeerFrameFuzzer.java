@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.machine.Command;
+import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.loop.ApplyLoop;
 import org.pdtoolkit.member.loop.Envelope;
@@ -54,7 +55,9 @@ class PeerFrameFuzzer {
         HandshakeCodec.writeStamp(add(seeds, PeerFrame.Type.HISTORY), stamp);
         HandshakeCodec.writeRefusal(add(seeds, PeerFrame.Type.REFUSED), Refusal.REMOVED, stamp);
         HandshakeCodec.writeWelcome(
-                add(seeds, PeerFrame.Type.WELCOME), new Handshake.Reply(null, true, stamp), 750);
+                add(seeds, PeerFrame.Type.WELCOME),
+                new Handshake.Reply(null, true, stamp, true, EntryProof.NONE),
+                750);
         return seeds.stream().map(ByteBufUtil::getBytes);
     }
 

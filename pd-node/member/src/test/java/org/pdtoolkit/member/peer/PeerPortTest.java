@@ -349,7 +349,7 @@ class PeerPortTest {
             peer.published.add(3L);
         }
         try (TestPeer asking = new TestPeer(2, LONG, 1L, 2L)) {
-            assertEquals(published, asking.transport.probePublished(peer.url(), 1, 5_000));
+            assertEquals(published, asking.transport.probe(peer.url(), 1, 5_000).published());
         }
     }
 
@@ -358,14 +358,12 @@ class PeerPortTest {
         try (TestPeer asking = new TestPeer(2, LONG, 1L, 2L)) {
             IOException refused =
                     assertThrows(
-                            IOException.class,
-                            () -> asking.transport.probePublished(peer.url(), 3, 5_000));
+                            IOException.class, () -> asking.transport.probe(peer.url(), 3, 5_000));
             assertTrue(
                     refused.getMessage().contains("has a different member id"),
                     refused.getMessage());
             peer.close();
-            assertThrows(
-                    IOException.class, () -> asking.transport.probePublished(peer.url(), 1, 5_000));
+            assertThrows(IOException.class, () -> asking.transport.probe(peer.url(), 1, 5_000));
         }
     }
 

@@ -49,7 +49,7 @@ class SlowHandshakeTest {
 
     private void probe() {
         URI url = URI.create("https://127.0.0.1:" + peer.getLocalPort());
-        assertThrows(SocketTimeoutException.class, () -> transport.probePublished(url, 2, 50));
+        assertThrows(SocketTimeoutException.class, () -> transport.probe(url, 2, 50));
     }
 
     @Test

@@ -27,6 +27,7 @@ import java.util.function.Supplier;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.group.Lineage;
 import org.pdtoolkit.raft.ConfState;
@@ -54,6 +55,10 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     record SnapshotReport(long peer, boolean success) {}
 
     final BlockingQueue<Message> messages = new LinkedBlockingQueue<>();
+    final BlockingQueue<ForeignPeer> refusedCallers = new LinkedBlockingQueue<>();
+    volatile EntryProof committed = EntryProof.NONE;
+    volatile EntryProof lastProof;
+    volatile boolean led;
     final Map<Long, Integer> promises = new ConcurrentHashMap<>();
     final BlockingQueue<Long> knownTo = new LinkedBlockingQueue<>();
     final BlockingQueue<Long> unreachable = new LinkedBlockingQueue<>();
@@ -170,7 +175,28 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     }
 
     @Override
-    public void onMessage(Message message) {
+    public EntryProof proofFor(long peer) {
+        return committed;
+    }
+
+    @Override
+    public EntryProof lastCommitted() {
+        return committed;
+    }
+
+    @Override
+    public boolean hasLiveLeader() {
+        return led;
+    }
+
+    @Override
+    public void onRefusedCaller(ForeignPeer caller) {
+        refusedCallers.add(caller);
+    }
+
+    @Override
+    public void onMessage(Message message, EntryProof proof) {
+        lastProof = proof;
         messages.add(message);
     }
 

@@ -104,7 +104,7 @@ public final class HealthChecks {
     public CompletionStage<Optional<String>> quorumFailure() {
         return unlessDamaged(
                 () ->
-                        consensus.leaderId() == 0 || consensus.memberState().hasLeft()
+                        consensus.leaderId() == 0 || consensus.memberState().isOutOfService()
                                 ? done(true, "RAFT NO LEADER")
                                 : rangeFailure(PROBE));
     }

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.pdtoolkit.cluster.access.Role;
+import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.net.rest.Router;
 
 /**
@@ -49,7 +50,8 @@ public final class EndpointTable {
      * @param namesKeys whether an RPC reads or writes keys that the caller chooses
      * @param ownMember whether the member role may change only its own entry in the member list
      * @param local whether a member that is not the PD leader serves the request itself
-     * @param own whether a local RPC is about that member, so that no other can serve it instead
+     * @param own whether a local endpoint is about that member, so that no other can serve it
+     *     instead
      */
     public record Rule(
             boolean isPublic,
@@ -60,7 +62,19 @@ public final class EndpointTable {
             boolean ownMember,
             boolean local,
             boolean own,
-            Loading loading) {}
+            Loading loading) {
+        /**
+         * Returns the kind of call, by which {@link MemberState#actionFor} decides.
+         *
+         * @param forLeader the kind of an endpoint that is not local
+         */
+        public MemberState.Call kind(MemberState.Call forLeader) {
+            if (own) {
+                return MemberState.Call.OWN;
+            }
+            return local ? MemberState.Call.STORE : forLeader;
+        }
+    }
 
     private static final Rule NO_ROW =
             new Rule(

@@ -82,6 +82,9 @@ public final class IdentityEndpoints implements HttpEndpoints {
         if (consensus.storageDamage().isPresent()) {
             json.writeStringField("storage_damage", consensus.storageDamage().get());
         }
+        if (consensus.rival().isPresent()) {
+            json.writeStringField("contested", consensus.rival().get());
+        }
         if (self.load().isPresent()) {
             json.writeObjectFieldStart("loading");
             json.writeNumberField("regions", self.load().get().regions());

@@ -9,6 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
+import org.pdtoolkit.kv.group.MemberState;
+import org.pdtoolkit.kv.group.MemberState.Action;
+import org.pdtoolkit.kv.group.MemberState.Call;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpApi;
@@ -21,8 +24,9 @@ import org.pdtoolkit.placement.WriteDrain;
 
 /**
  * Decides which member serves a request under {@code /pd}. This member serves the routes that
- * {@link EndpointTable} marks as local, and requests with the {@link #ALLOW_FOLLOWER} header. A
- * follower forwards all other requests to the PD leader, without checking whether the path exists.
+ * {@link EndpointTable} marks as local, and requests with the {@link #ALLOW_FOLLOWER} header, if
+ * its {@link MemberState} serves that kind of call. A follower forwards all other requests to the
+ * PD leader, without checking whether the path exists.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -56,6 +60,7 @@ public final class PdApi implements HttpApi.Dispatcher {
      */
     private static final List<String> LOCAL_PATHS = localPaths();
 
+    private final PdLeadership leadership;
     private final LeaderProxy proxy;
     private final String memberId;
 
@@ -74,6 +79,7 @@ public final class PdApi implements HttpApi.Dispatcher {
             String name,
             long memberId,
             ScheduledExecutorService timer) {
+        this.leadership = leadership;
         this.memberId = Long.toUnsignedString(memberId);
         this.proxy = new LeaderProxy(leadership, writes, client, name, memberId, timer);
     }
@@ -97,10 +103,13 @@ public final class PdApi implements HttpApi.Dispatcher {
                                 path,
                                 needsRegions(router, call),
                                 () -> router.route(call, path));
-        CompletionStage<HttpReply> first =
-                wanted.isPresent() || isServedLocally(router, call, path)
-                        ? router.route(call, path)
-                        : onLeader.get();
+        Call kind = kindOf(router, call, path);
+        MemberState state = leadership.memberState();
+        boolean local = kind != Call.LEADER_HTTP && state.actionFor(kind) == Action.SERVE;
+        if (!local && wanted.isPresent()) {
+            return V2Api.done(HttpResponses.message(503, "this member is " + state.label()));
+        }
+        CompletionStage<HttpReply> first = local ? router.route(call, path) : onLeader.get();
         return first.thenCompose(reply -> handedOver(reply) ? onLeader.get() : V2Api.done(reply))
                 .thenApply(
                         reply ->
@@ -121,11 +130,15 @@ public final class PdApi implements HttpApi.Dispatcher {
                 .isEmpty();
     }
 
-    private static boolean isServedLocally(Router router, HttpCall call, String path) {
-        return call.field(ALLOW_FOLLOWER).filter(value -> !value.isEmpty()).isPresent()
-                || router.template(call)
-                        .map(template -> EndpointTable.ofRoute(call.method(), template).local())
-                        .orElseGet(() -> LOCAL_PATHS.stream().anyMatch(path::startsWith));
+    private static Call kindOf(Router router, HttpCall call, String path) {
+        boolean anyMember =
+                call.field(MEMBER_ID).isPresent()
+                        || call.field(ALLOW_FOLLOWER).filter(value -> !value.isEmpty()).isPresent();
+        Call other = anyMember ? Call.STORE : Call.LEADER_HTTP;
+        return router.template(call)
+                .map(template -> EndpointTable.ofRoute(call.method(), template).kind(other))
+                .orElseGet(
+                        () -> LOCAL_PATHS.stream().anyMatch(path::startsWith) ? Call.OWN : other);
     }
 
     private static List<String> localPaths() {

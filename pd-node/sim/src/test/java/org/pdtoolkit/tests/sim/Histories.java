@@ -100,6 +100,9 @@ final class Histories implements MemberObserver {
     /** Called when a process whose files were deleted has ended. */
     Consumer<Node> onMemoryLost = node -> {};
 
+    /** Whether the operator is breaking a rule, so that a member may refuse the step. */
+    boolean isCareless;
+
     /** The history that stores and clients use. */
     private Lineage current;
 
@@ -161,10 +164,10 @@ final class Histories implements MemberObserver {
         return hasRealData(one) && recoveryOf(one) == recoveryOf(other);
     }
 
-    /** Returns whether the node belongs to a cluster that empty members have bootstrapped. */
+    /** Returns whether the node belongs to a cluster that has formed beside the real one. */
     boolean isAccidental(Node node) {
         Lineage lineage = copy(node).lineage;
-        return lineage != null && lineage.bootstrapped && lineage.recovery < 0;
+        return lineage != null && lineage.recovery < 0;
     }
 
     /** Returns whether the operator has begun a restore or a forced start since this data ran. */
@@ -214,6 +217,14 @@ final class Histories implements MemberObserver {
         copies.put(node, copy);
     }
 
+    /** Marks restored data as an accident: the operator has not stopped the old cluster. */
+    void onRestoredBesideCluster(Node node, Backup backup) {
+        Copy copy = new Copy(backup, -1);
+        copy.lineage = new Lineage(backup, 0, -1);
+        copy.lineage.established = true;
+        copies.put(node, copy);
+    }
+
     /** Called when the node has started with force-new-cluster, before it runs any task. */
     void onForced(Node node) {
         Copy copy = copy(node);
@@ -247,6 +258,11 @@ final class Histories implements MemberObserver {
 
     @Override
     public boolean mayExit(Node node, Throwable failure) {
+        if (node.forceNewCluster && String.valueOf(failure.getMessage()).contains("not applied")) {
+            world.count("force.refused");
+            world.check(isCareless, () -> "a careful operator is refused: " + failure.getMessage());
+            return true;
+        }
         if (isGoodCopy(node)) {
             return false;
         }

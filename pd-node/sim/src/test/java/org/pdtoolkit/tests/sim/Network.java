@@ -17,12 +17,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
+import org.pdtoolkit.member.peer.ForeignPeer;
 import org.pdtoolkit.member.peer.Handshake;
 import org.pdtoolkit.member.peer.MachineProbe;
 import org.pdtoolkit.member.peer.PeerHandler;
 import org.pdtoolkit.member.peer.PeerIdentity;
 import org.pdtoolkit.member.peer.PeerNetwork;
+import org.pdtoolkit.member.peer.Refusal;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.raft.MessageType;
 
@@ -253,8 +256,21 @@ final class Network {
                             redialAt.remove(peer);
                         } else {
                             world.count("net.handshake refused");
+                            announceAfter(reply, to);
                         }
                     });
+        }
+
+        /** A dialler sends its history also after a refusal. */
+        private void announceAfter(Handshake.Reply reply, Node to) {
+            HistoryStamp stamp = handler.stamp();
+            if (reply.refusal() == null) {
+                to.arrive(() -> admits(to, stamp));
+            } else if (reply.refusal() != Refusal.REMOVED) {
+                ForeignPeer caller =
+                        new ForeignPeer(memberId, handler.ownUrls(), stamp, reply.refusal(), false);
+                to.arrive(() -> to.handler.onRefusedCaller(caller));
+            }
         }
 
         private Handshake.Reply reply(long peer, Node to) {
@@ -400,6 +416,8 @@ final class Network {
             String what = message.type().toString();
             int promiseMillis = self.handler.promiseMillis();
             HistoryStamp stamp = handler.stamp();
+            EntryProof proof =
+                    message.from() == memberId ? handler.proofFor(message.to()) : EntryProof.NONE;
             SlowLink slow = message.type() == MessageType.APP ? slowLinks.get(to) : null;
             world.at(
                     slow == null ? delay() : slow.append(message),
@@ -422,7 +440,7 @@ final class Network {
                                         // real transport sends this duration in its handshake.
                                         to.handler.onPromise(message.from(), promiseMillis);
                                         arrival.accept(to);
-                                        to.handler.onMessage(message);
+                                        to.handler.onMessage(message, proof);
                                     }
                                 });
                     });
@@ -511,7 +529,7 @@ final class Network {
         }
 
         @Override
-        public boolean probePublished(URI url, long peer, int timeoutMillis) throws IOException {
+        public Handshake.Reply probe(URI url, long peer, int timeoutMillis) throws IOException {
             Node to = find(peer, List.of(url));
             if (!responds(self, to)) {
                 throw new IOException("no answer");
@@ -521,7 +539,7 @@ final class Network {
             if (!Handshake.onReply(handler, peer, url.toString(), peerPublished, reply)) {
                 throw new IOException("refused");
             }
-            return reply.published();
+            return reply;
         }
 
         @Override

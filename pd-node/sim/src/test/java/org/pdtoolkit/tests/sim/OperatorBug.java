@@ -3,6 +3,8 @@ package org.pdtoolkit.tests.sim;
 import static org.pdtoolkit.tests.sim.PatchedBug.patch;
 
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.pdtoolkit.mutation.PatchedClasses.Patch;
 
 /** Bugs in recovery, injected by patching the source, that {@link OperatorSimulation} must find. */
@@ -107,7 +109,32 @@ enum OperatorBug {
     /** {@code storage repair} replaces the last copy by the data of an empty cluster. */
     REPAIR_TRUSTS_EMPTY_CLUSTER(
             "repair gives up a good copy",
-            patch("tools", "storage/RepairEvidence.java", "if (!data.hasData())", "if (true)"));
+            patch("tools", "storage/RepairEvidence.java", "if (!data.hasData())", "if (true)")),
+
+    /** A member is forced although the others have a leader, and stops them. */
+    FORCE_BESIDE_QUORUM(
+            "a member is forced beside a quorum",
+            patch("member", "ForceCheck.java", "!reply.stamp().lineage().hasBegun()", "true")),
+
+    /** Empty members keep serving while the real cluster calls them. */
+    EMPTY_CLUSTER_SERVES(
+            "two clusters serve",
+            patch("member", "RivalCluster.java", "!history.hasStores()", "false")),
+
+    /** A member that was restored beside the serving cluster keeps serving too. */
+    RESTORED_CLUSTER_SERVES(
+            "two clusters serve",
+            patch("member", "group/HistoryStamp.java", "outlivedId != 0 &&", "false &&")),
+
+    /** Raft takes entries with the same index and term for equal, and trusts every leader. */
+    LOGS_NOT_COMPARED(
+            "linearizable reads differ",
+            patch("member", "loop/ConsensusLoop.java", "&& divergence.admits(message, proof)", "")),
+
+    /** Members that have lost committed entries elect a leader beside one that has them. */
+    INTACT_MEMBER_OUTVOTED(
+            "a write is lost although a member with it was in reach",
+            patch("member", "loop/DivergenceCheck.java", "!isGrant(message) || mayWin()", "true"));
 
     private final String violation;
     private final List<Patch> patches;
@@ -127,23 +154,25 @@ enum OperatorBug {
      * Returns a run with only the kind of incident that this bug needs, which shortens the search.
      */
     Scenario scenario(long seed) {
-        return new OperatorSimulation(
-                seed,
-                switch (this) {
-                    case HISTORIES_NOT_COMPARED,
-                            RECOVER_TRUSTS_FIRST_MEMBER,
-                            REPAIR_TRUSTS_EMPTY_CLUSTER ->
-                            OperatorSimulation::wipe;
-                    case SECOND_RESTORE_REPEATS_IDS, SECOND_RESTORE_REPEATS_TIMESTAMPS ->
-                            OperatorSimulation::restoreFirstBackup;
-                    case UNREGISTERED_STORES_IGNORED, LOST_STORE_NOT_FOUND ->
-                            OperatorSimulation::loseStoreAndRestore;
-                    case JOIN_AS_VOTER -> OperatorSimulation::join;
-                    case RECOVER_FORCES_ONLY_COPY, RECOVER_FORCES_OLDER_DATA ->
-                            OperatorSimulation::deleteFiles;
-                    case REMOVAL_NOT_STORED, NO_GC_HOLD ->
-                            OperatorSimulation::incidentWithoutDamage;
-                });
+        Function<Consumer<OperatorSimulation>, Scenario> with =
+                incident -> new OperatorSimulation(seed, incident);
+        return switch (this) {
+            case HISTORIES_NOT_COMPARED, RECOVER_TRUSTS_FIRST_MEMBER, REPAIR_TRUSTS_EMPTY_CLUSTER ->
+                    with.apply(OperatorSimulation::wipe);
+            case SECOND_RESTORE_REPEATS_IDS, SECOND_RESTORE_REPEATS_TIMESTAMPS ->
+                    with.apply(OperatorSimulation::restoreFirstBackup);
+            case UNREGISTERED_STORES_IGNORED, LOST_STORE_NOT_FOUND ->
+                    with.apply(OperatorSimulation::loseStoreAndRestore);
+            case JOIN_AS_VOTER -> with.apply(OperatorSimulation::join);
+            case RECOVER_FORCES_ONLY_COPY, RECOVER_FORCES_OLDER_DATA ->
+                    with.apply(OperatorSimulation::deleteFiles);
+            case REMOVAL_NOT_STORED, NO_GC_HOLD ->
+                    with.apply(OperatorSimulation::incidentWithoutDamage);
+            case FORCE_BESIDE_QUORUM -> with.apply(run -> new Slips(run).forceBesideQuorum());
+            case EMPTY_CLUSTER_SERVES -> with.apply(run -> new Slips(run).startEmptyMembers());
+            case RESTORED_CLUSTER_SERVES -> with.apply(run -> new Slips(run).restoreBesideQuorum());
+            case LOGS_NOT_COMPARED, INTACT_MEMBER_OUTVOTED -> new OlderCopySimulation(seed);
+        };
     }
 
     List<Patch> patches() {

@@ -23,8 +23,8 @@ class OperatorSimulation extends ServerSimulation {
 
     final Hosts hosts;
     final Procedures procedures;
-    private final Histories histories;
-    private final RecoverAdvice advice;
+    final Histories histories;
+    final RecoverAdvice advice;
     private final AllocationClient allocations;
     private Backup lastRestored;
     private int tokens;
@@ -55,6 +55,7 @@ class OperatorSimulation extends ServerSimulation {
                 hosts.await(120, () -> !stores.model.regions().isEmpty()),
                 "the cluster was not bootstrapped");
         allocations.start();
+        new SplitWatch(world, members).start();
         admin.tune();
         hosts.sleep(2);
         while (procedures.backups.isEmpty()) {
@@ -121,7 +122,7 @@ class OperatorSimulation extends ServerSimulation {
     }
 
     /** Returns the hosts of the cluster in use, in random order. */
-    private List<Node> clusterHosts() {
+    List<Node> clusterHosts() {
         List<Node> nodes = new ArrayList<>(hosts.all(histories::isGoodCopy));
         nodes.removeIf(hosts::isLost);
         Collections.shuffle(nodes, new Random(world.random.nextLong()));

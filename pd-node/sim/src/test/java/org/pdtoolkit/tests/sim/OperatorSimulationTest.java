@@ -99,6 +99,30 @@ class OperatorSimulationTest {
         damage.requireReached(List.of("operator.restore.rescued snapshot"), 1);
     }
 
+    @Test
+    @Tag("slow")
+    void noSlipOfACarelessOperatorSplitsTheCluster() {
+        SeedRunner careless = runnerOf(run -> new Slips(run).any());
+        List<String> effects =
+                List.of(
+                        "force.refused",
+                        "contested.bootstrap",
+                        "contested.restore",
+                        "slip.older copy");
+        int seeds = Integer.getInteger("sim.seeds", 2 * FEW_SEEDS);
+        careless.runAll(FIRST, seeds);
+        careless.search(effects, FIRST + seeds, SEARCHED_SEEDS);
+        careless.requireReached(effects, 1);
+    }
+
+    @Test
+    @Tag("slow")
+    void anOlderCopyNeverMakesMembersAnswerDifferently() {
+        SeedRunner copies = new SeedRunner(OperatorSimulationTest.class, OlderCopySimulation::new);
+        copies.runAll(FIRST, SEEDS);
+        copies.requireReached(List.of("write survives", "intact member stops"), FEW_SEEDS);
+    }
+
     private static SeedRunner runnerOf(Consumer<OperatorSimulation> incident) {
         return new SeedRunner(
                 OperatorSimulationTest.class, seed -> new OperatorSimulation(seed, incident));

@@ -65,7 +65,7 @@ final class Procedures {
         histories.reachesPeerWithData = this::reachesPeerWithData;
     }
 
-    private void configure(Node node, InitialCluster cluster) {
+    void configure(Node node, InitialCluster cluster) {
         node.coldStart = () -> cluster;
         configuredPeers.put(node, cluster.members().values().stream().map(u -> u.get(0)).toList());
     }
@@ -264,7 +264,7 @@ final class Procedures {
     }
 
     /** As in the command that recover prints. An earlier recovery's marker disables the flag. */
-    private static void deleteForceMarker(Node node) {
+    static void deleteForceMarker(Node node) {
         try {
             if (Files.deleteIfExists(node.dataDir().resolve(ForcedCluster.MARKER))) {
                 DurableFiles.syncDirectory(node.dataDir());

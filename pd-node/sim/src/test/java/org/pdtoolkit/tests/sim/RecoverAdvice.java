@@ -228,7 +228,10 @@ final class RecoverAdvice {
         }
     }
 
-    /** Keeps the history that the stores use, or else the newest one, and stops the others. */
+    /**
+     * Keeps the history that the stores use, or else the newest one, and stops the others. Moves
+     * the data of an accidental cluster aside.
+     */
     private void decide() {
         List<Node> running = hosts.all(Node::isRunning);
         Node kept =
@@ -238,6 +241,7 @@ final class RecoverAdvice {
                         .orElseThrow(Hosts.Abandoned::new);
         hosts.note("operator.choose history of", kept);
         running.stream().filter(node -> !histories.haveSameData(node, kept)).forEach(hosts::stop);
+        running.stream().filter(histories::isAccidental).forEach(procedures::setAside);
     }
 
     private Node node(Unit unit) {

@@ -68,7 +68,7 @@ final class RecoverSurvey {
                         history(group.history()),
                         node.handler.ownUrls(),
                         runtime.foreignPeers().stream().map(RecoverSurvey::refused).toList(),
-                        "",
+                        group.memberState().label(),
                         group.storageDamage().orElse(""),
                         Optional.empty(),
                         Map.of());

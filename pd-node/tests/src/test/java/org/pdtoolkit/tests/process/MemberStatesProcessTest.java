@@ -122,7 +122,9 @@ class MemberStatesProcessTest {
                         .max(Duration::compareTo)
                         .orElse(Duration.ZERO)
                         .plus(FailoverClients.TIMEOUT);
+        // A contested member is not one of this cluster's; AdministratorSlipsTest has that state.
         return Stream.of(MemberState.values())
+                .filter(state -> state != MemberState.CONTESTED)
                 .map(
                         state ->
                                 DynamicTest.dynamicTest(
@@ -176,6 +178,7 @@ class MemberStatesProcessTest {
                 assertEquals(0, node.stop());
                 yield clients.settle();
             }
+            case CONTESTED -> throw new IllegalArgumentException("needs a second cluster");
             case DAMAGED -> whileMoved(List.of(node), () -> whileDamaged(node));
             case REMOVED -> whileStayingForTidb(node);
         };

@@ -38,10 +38,18 @@ final class PendingRecovery {
         return margins.isPresent() && records.keys().isPresent();
     }
 
-    /** Returns whether any store has joined the cluster. Call after the whole history. */
-    boolean hasStores() {
+    /**
+     * Returns whether the snapshot has no data of PD and may lack writes, so that the first Raft
+     * leader must skip revisions itself. Call after the whole history.
+     */
+    boolean onlyRevisionsDue() {
+        return margins.isPresent() && records.keys().isEmpty();
+    }
+
+    /** Returns whether this is a PD that no store has joined. Call after the whole history. */
+    boolean lacksStores() {
         return records.keys()
-                .filter(keys -> !records.under(keys.of(KeyPath.STORES)).isEmpty())
+                .filter(keys -> records.under(keys.of(KeyPath.STORES)).isEmpty())
                 .isPresent();
     }
 

@@ -8,6 +8,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.mvcc.StoredHistory;
 import org.pdtoolkit.member.content.ContentSink;
 import org.pdtoolkit.member.content.RestoredHistory;
+import org.pdtoolkit.member.group.Lineage;
 import org.pdtoolkit.member.start.BootstrapState;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.LogRecord;
@@ -46,7 +47,7 @@ final class RestoreTransformer implements ContentSink {
      * Creates the transformer.
      *
      * @param bump the amount to add to the revision; a positive value also marks all history as
-     *     compacted, and 0 leaves both unchanged
+     *     compacted, and 0 leaves both to the first leader
      */
     RestoreTransformer(
             ContentSink target, BootstrapState group, long bump, PendingRecovery recovery) {
@@ -116,6 +117,9 @@ final class RestoreTransformer implements ContentSink {
             revision++;
         }
         if (bump == 0) {
+            if (recovery.onlyRevisionsDue()) {
+                newMetaPairs.put(Lineage.SKIP_REVISIONS, Bytes.EMPTY);
+            }
             return;
         }
         if (revision > Long.MAX_VALUE - bump) {

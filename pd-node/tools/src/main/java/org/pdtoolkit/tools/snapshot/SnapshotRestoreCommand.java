@@ -88,8 +88,8 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             names = "--initial-cluster-token",
             paramLabel = "TOKEN",
             description =
-                    "Token that distinguishes clusters with the same URLs. Use a"
-                            + " different token than the old cluster.")
+                    "Token that distinguishes clusters with the same URLs. Use a new one for each"
+                            + " restore. Required for more than one member.")
     private String token;
 
     @Option(
@@ -112,9 +112,8 @@ final class SnapshotRestoreCommand extends ProgressCommand {
             names = "--bump-revision",
             paramLabel = "N",
             description =
-                    "Add N to the latest revision, so that the new cluster does not"
-                            + " reuse revisions that the old cluster issued after the snapshot."
-                            + " Needed only with --etcd-only; PD skips revisions by itself."
+                    "Add N to the latest revision. With --etcd-only, this replaces the default, by"
+                            + " which revisions continue at a value that follows the clock."
                             + " Requires --mark-compacted.")
     private Long bump;
 
@@ -168,6 +167,12 @@ final class SnapshotRestoreCommand extends ProgressCommand {
         PendingRecovery recovery = new PendingRecovery(margins());
         InitialCluster members = initialCluster();
         BootstrapState group = group(members);
+        if (token == null && members.members().size() > 1) {
+            throw usageError(
+                    "--initial-cluster-token is required for more than one member, because a"
+                            + " member of an earlier restore with the same token could take over."
+                            + " Give every member the same new value, such as restored-DATE-TIME");
+        }
         SnapshotFile snapshot =
                 SnapshotFile.open(file, skipHashCheck ? DigestCheck.SKIPPED : DigestCheck.REQUIRED);
         List<String> warnings = new ArrayList<>();
@@ -196,7 +201,7 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                         return encoder.sha256();
                     });
         }
-        if (!recovery.hasStores()) {
+        if (recovery.lacksStores()) {
             warnings.add(
                     "the snapshot has no stores. If the cluster had any, this file is from another"
                             + " cluster or from a member that had not caught up: do not start the"
@@ -252,7 +257,11 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                                 ? "the first leader will continue ids, timestamps and revisions"
                                         + " ahead of its clock, so check the clocks of all members;"
                                         + " the stores will report their regions again"
-                                : "no ids or timestamps are skipped");
+                                : recovery.onlyRevisionsDue() && bump == null
+                                        ? "the snapshot has no data of PD, as with --etcd-only;"
+                                                + " the first leader will continue revisions at a"
+                                                + " value that follows its clock"
+                                        : "no ids or timestamps are skipped");
         if (recovering && keyspaceIdMargin == null) {
             streams()
                     .out()

@@ -199,6 +199,11 @@ public record HistoryGroup(List<MemberReport> reports) {
                 .collect(Collectors.joining(", "));
     }
 
+    /** Returns whether all members that respond refuse clients in favor of an older cluster. */
+    public boolean isContested() {
+        return reports.stream().allMatch(report -> report.identity().isContested());
+    }
+
     /** Returns one sentence for each peer that a member of the group has refused. */
     public List<String> refusals() {
         return reports.stream()

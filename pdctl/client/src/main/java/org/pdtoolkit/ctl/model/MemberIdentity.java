@@ -199,6 +199,11 @@ public record MemberIdentity(
         return !storageDamage.isEmpty();
     }
 
+    /** Returns whether the member refuses clients because an older cluster claims its address. */
+    public boolean isContested() {
+        return state.equals("contested");
+    }
+
     /** Returns whether the member is on its way out, although it may still follow the leader. */
     public boolean isLeaving() {
         return state.equals("stopping") || state.equals("removed");

@@ -255,7 +255,7 @@ public record MemberStates(
 
     /**
      * Reads the cluster at the connection's endpoints. If they belong to several histories, prefers
-     * one with a quorum, and then the earlier endpoint.
+     * one that can serve, and then the earlier endpoint.
      *
      * @throws CtlException if no endpoint returns the member list
      */
@@ -273,7 +273,7 @@ public record MemberStates(
         List<HistoryGroup> groups = HistoryGroup.of(found.reports());
         return connection.endpoints().stream()
                 .flatMap(e -> groups.stream().filter(group -> respondsAt(group, e.base())))
-                .max(Comparator.comparing(HistoryGroup::hasQuorum))
+                .max(Comparator.comparing(group -> group.hasQuorum() && !group.isContested()))
                 .map(chosen -> of(chosen, groups, found));
     }
 

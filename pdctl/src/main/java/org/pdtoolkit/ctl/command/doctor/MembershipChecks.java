@@ -72,6 +72,17 @@ final class MembershipChecks {
                     "do not repair or wipe a member; let recover compare the histories",
                     commands.pdctl("recover"));
         }
+        for (Member member : states.members()) {
+            if (member.identity().isContested()) {
+                report.failed(
+                        HISTORIES,
+                        member.name() + " refuses clients, because an older cluster calls it",
+                        "pass the client URLs of the old members to recover as well; the log of "
+                                + member.name()
+                                + " names the caller",
+                        commands.pdctl("recover"));
+            }
+        }
         for (String refusal : states.refusals()) {
             report.warning(
                     HISTORIES,

@@ -163,9 +163,14 @@ record Cluster(HistoryGroup group, List<Node> nodes, Service service) {
                         .anyMatch(n -> n.role() == Role.UNCONFIRMED || n.role() == Role.UNKNOWN);
     }
 
-    /** Returns whether a PD leader has shown that the cluster was bootstrapped without stores. */
+    /** Returns whether its members have shown that the cluster was bootstrapped without stores. */
     boolean isNew() {
-        return service == Service.EMPTY && !history().isRecovery();
+        return (service == Service.EMPTY || group.isContested()) && !history().isRecovery();
+    }
+
+    /** Returns whether this is a new cluster that refuses its clients in favor of an older one. */
+    boolean yields() {
+        return isNew() && group.isContested();
     }
 
     /** Returns whether a restore over this cluster loses no stores and no writes. */
@@ -224,12 +229,16 @@ record Cluster(HistoryGroup group, List<Node> nodes, Service service) {
     }
 
     /**
-     * Returns whether this cluster was recovered from the other, or the other has no data. A
-     * restore that has had no leader replaces nothing, and its predecessor wins if that serves.
+     * Returns whether this cluster was recovered from the other, or the other has no data or
+     * yields. A restore that has had no leader replaces nothing, and its predecessor wins if that
+     * serves.
      */
     boolean replaces(Cluster other) {
         if (group.blank() || other.group.blank()) {
             return !group.blank();
+        }
+        if (other.yields()) {
+            return hasQuorum() && other.startedAfter(this);
         }
         History own = history();
         History old = other.history();

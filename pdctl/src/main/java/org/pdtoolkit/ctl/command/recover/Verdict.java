@@ -72,7 +72,8 @@ public final class Verdict {
     }
 
     private boolean prevails(Cluster cluster) {
-        return others(cluster).stream().allMatch(old -> !old.mayServe() && cluster.mayStop(old));
+        return others(cluster).stream()
+                .allMatch(old -> (old.yields() || !old.mayServe()) && cluster.mayStop(old));
     }
 
     private void workOn(Cluster cluster) {
