@@ -34,7 +34,7 @@ import org.pdtoolkit.ctl.render.View;
 
 /**
  * Tests that {@code --columns} gives each list of the command model one shape. {@code
- * ReleaseScriptsTest} compares the declared columns with the results of a real cluster.
+ * PdctlManualTest} compares the declared columns with the results of a real cluster.
  */
 class ListShapeTest {
     /** The commands that run on a bundle, and so only read, but print no list. */

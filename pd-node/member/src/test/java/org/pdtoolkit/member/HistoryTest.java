@@ -14,14 +14,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.kv.Op;
+import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.History.Origin;
+import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.member.disk.RaftLog;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.group.Lineage;
@@ -29,6 +38,7 @@ import org.pdtoolkit.member.loop.Environment;
 import org.pdtoolkit.member.peer.PeerHandler;
 import org.pdtoolkit.member.peer.Refusal;
 import org.pdtoolkit.member.start.BootstrapState;
+import org.pdtoolkit.member.start.ForcedCluster;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.StopMarker;
@@ -168,6 +178,71 @@ class HistoryTest {
         awaitReady();
         assertEquals("value", TestCluster.read(cluster.node(follower), "old"));
         assertEquals(first, cluster.node(follower).history());
+        Consensus restored = cluster.node(stray).consensus();
+        cluster.await(() -> restored.memberState() == MemberState.CONTESTED);
+        assertTrue(restored.fence().isClosed());
+        assertTrue(
+                cluster.node(stray).machine().revision() > first.startedMillis() * 2_000,
+                "the first leader has skipped the revisions of the old cluster");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"m1", "m1 m2"})
+    void emptyMembersRefuseClientsUntilTheOldOnesStop(String names) throws Exception {
+        List<String> wiped = List.of(names.split(" "));
+        stop("m1", "m2", "m3");
+        Map<String, List<String>> urls = new TreeMap<>(cluster.founding("").members());
+        urls.keySet().retainAll(wiped.size() == 1 ? wiped : urls.keySet());
+        for (String name : wiped) {
+            wipe(name);
+            cluster.start(name, () -> new InitialCluster(urls, TestCluster.TOKEN));
+        }
+        awaitReady();
+        // PD's cluster id, without the record of a first store.
+        Op.Put id = Op.Put.of(Bytes.utf8("/pd/cluster_id"), Bytes.ofLong(7));
+        TestCluster.get(cluster.leader().kv().put(id));
+        List<Consensus> empty = cluster.nodes().stream().map(NodeRuntime::consensus).toList();
+        BooleanSupplier contested = () -> empty.stream().allMatch(one -> one.rival().isPresent());
+        BooleanSupplier serving = () -> empty.stream().allMatch(one -> one.rival().isEmpty());
+
+        NodeRuntime survivor = cluster.start("m3");
+        cluster.await(contested);
+        assertEquals(Optional.empty(), survivor.consensus().rival());
+        assertTrue(empty.get(0).rival().orElseThrow().contains("stop the old members"));
+
+        stop("m3");
+        cluster.await(serving);
+        cluster.start("m3");
+        cluster.await(contested);
+        TestCluster.put(cluster.node("m1"), "/pd/7/raft", "a cluster with stores yields to none");
+        cluster.await(serving);
+    }
+
+    @Test
+    void forcingIsRefusedUntilNoPeerHasALeaderOrNewerWrites() throws Exception {
+        stop("m3");
+        TestCluster.put(cluster.leader(), "new", "value");
+        assertEquals("value", TestCluster.read(cluster.node("m1"), "new"));
+        assertForceIsRefused("has a leader");
+
+        stop("m2");
+        cluster.await(() -> cluster.node("m1").consensus().leaderId() == 0);
+        assertForceIsRefused("has committed entries that this member lacks");
+
+        stop("m1");
+        NodeRuntime forced = cluster.force("m3");
+        cluster.await(() -> TestCluster.leads(forced));
+        assertEquals("value", TestCluster.read(forced, "old"));
+        assertTrue(
+                forced.machine().revision() > first.startedMillis() * 2_000,
+                "the revision of the lost write is not used again");
+    }
+
+    private void assertForceIsRefused(String cause) {
+        String message =
+                assertThrows(NodeStartException.class, () -> cluster.force("m3")).getMessage();
+        assertTrue(message.contains(cause) && message.contains("stop them first"), message);
+        assertFalse(Files.exists(cluster.dataDir("m3").resolve(ForcedCluster.MARKER)));
     }
 
     @Test
@@ -295,6 +370,7 @@ class HistoryTest {
         Lineage source = Lineage.NONE.begin(first.id(), first.startedMillis(), 0);
         Batch batch = new Batch();
         group.memberRecords().forEach((key, value) -> batch.put(Space.META, key, value));
+        batch.put(Space.META, Lineage.SKIP_REVISIONS, Bytes.EMPTY);
         batch.put(Space.META, Lineage.KEY, source.successor(Origin.RESTORE, checksum).encode());
         try (Storage storage = StorageChoice.of("file").open(cluster.dataDir(name))) {
             storage.log().initialize(group.metadata());

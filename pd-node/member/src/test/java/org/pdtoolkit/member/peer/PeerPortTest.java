@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.member.group.Lineage;
 import org.pdtoolkit.member.peer.PeerFrame.Stream;
@@ -109,7 +110,12 @@ class PeerPortTest {
             assertEquals(
                     peer.stamp,
                     HistoryStamp.decode(Arrays.copyOfRange(payload, 1, payload.length)));
+            if (refusal != Refusal.REMOVED) {
+                // The acceptor waits for one more frame, which may be the caller's history.
+                caller.queue(heartbeat(from, to)).flush();
+            }
             caller.expectClosed();
+            assertEquals(List.of(), List.copyOf(peer.messages));
         }
         assertStillServes();
     }
@@ -350,6 +356,43 @@ class PeerPortTest {
         }
         try (TestPeer asking = new TestPeer(2, LONG, 1L, 2L)) {
             assertEquals(published, asking.transport.probe(peer.url(), 1, 5_000).published());
+        }
+    }
+
+    @Test
+    void aProbeAndEveryMessageCarryTheLastCommittedEntry() throws Exception {
+        peer.committed = new EntryProof(9, 4, -5, 6, false);
+        peer.led = true;
+        try (TestPeer asking = new TestPeer(2, LONG, 1L, 2L)) {
+            Handshake.Reply reply = asking.transport.probe(peer.url(), 1, 5_000);
+            assertEquals(peer.committed, reply.committed());
+            assertTrue(reply.led());
+
+            asking.committed = new EntryProof(Long.MAX_VALUE, 7, 8, 0, true);
+            asking.transport.addPeer(1, List.of(peer.url()));
+            Await.until("the link", () -> asking.transport.connectedMillis(1) >= 0);
+            asking.transport.sendNow(heartbeat(2, 1));
+            assertEquals(heartbeat(2, 1), TestPeer.next(peer.messages));
+            assertEquals(asking.committed, peer.lastProof);
+        }
+    }
+
+    @Test
+    void aMessageOfThePreviousReleaseHasNoProof() throws Exception {
+        try (RawPeer caller = call()) {
+            caller.hello(Stream.CONTROL, 2, 1).queue(heartbeat(2, 1)).flush();
+            assertEquals(heartbeat(2, 1), TestPeer.next(peer.messages));
+            assertEquals(EntryProof.NONE, peer.lastProof);
+        }
+    }
+
+    @Test
+    void aRefusedCallerStillNamesItsHistory() throws Exception {
+        try (TestPeer asking = new TestPeer(2, LONG, 2L, 3L)) {
+            asking.transport.addPeer(3, List.of(peer.url()));
+            ForeignPeer caller = TestPeer.next(peer.refusedCallers);
+            assertEquals(Refusal.WRONG_MEMBER, caller.reason());
+            assertEquals(asking.stamp(), caller.stamp());
         }
     }
 

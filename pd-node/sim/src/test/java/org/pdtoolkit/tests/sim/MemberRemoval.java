@@ -22,6 +22,8 @@ final class MemberRemoval implements Scenario {
         ONLY_A_LEARNER_KNOWS(2, MemberRemoval::onlyALearnerKnows),
         /** The removed leader's request to take over is lost, but its later heartbeats arrive. */
         FAILED_TRANSFER(3, MemberRemoval::failedTransfer),
+        /** A follower hangs with open connections, so the leader must not remove itself. */
+        HUNG_FOLLOWER(3, MemberRemoval::hungFollower),
         /** The removed member reaches only a voter that its stale list has as a learner. */
         STALE_LIST(3, MemberRemoval::staleList);
 
@@ -104,6 +106,17 @@ final class MemberRemoval implements Scenario {
         cluster.await(() -> view.members().size() < fault.voters);
         world.afterEvent(
                 () -> world.check(view.fence().isClosed(), "the removed leader may serve again"));
+    }
+
+    private void hungFollower() {
+        other.pause(LONG_CUT);
+        // As long as a handover to it takes to fail. A quorum check may count it once more.
+        world.runFor(3 * World.SECOND);
+        removeLeader();
+        world.runFor(World.SECOND);
+        world.check(
+                leader.runtime().consensus().members().size() == fault.voters,
+                "the leader's removal costs the quorum");
     }
 
     private void staleList() {

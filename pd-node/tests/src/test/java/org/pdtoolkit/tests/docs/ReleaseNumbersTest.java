@@ -35,7 +35,7 @@ class ReleaseNumbersTest {
     @Test
     void onlyTheChangelogsTableNamesCommits() throws IOException {
         List<String> commits = Documents.matches(COMMIT_ROW, Files.readString(CHANGELOG));
-        assertEquals(9, commits.size(), commits.toString());
+        assertEquals(10, commits.size(), commits.toString());
         List<String> mentions = new ArrayList<>();
         for (Path page : Documents.pages()) {
             String text = Files.readString(page);

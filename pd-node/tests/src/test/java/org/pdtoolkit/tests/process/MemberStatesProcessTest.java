@@ -1,6 +1,7 @@
 package org.pdtoolkit.tests.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.support.NotifyListener;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.pdapi.access.ApiRoute;
 import org.pdtoolkit.tests.process.FailoverClients.Kind;
 import org.pdtoolkit.tests.process.FailoverClients.Loss;
 import org.pdtoolkit.tests.support.Await;
@@ -239,8 +241,23 @@ class MemberStatesProcessTest {
             awaitWatchdog(node);
             losses.putAll(clients.settle());
             await(node, MemberState.REMOVED);
+            assertLocalReadsWork(url);
             return losses;
         }
+    }
+
+    /** A local route must either be about the member itself, or be forwarded. */
+    private void assertLocalReadsWork(String url) {
+        for (ApiRoute route : ApiRoute.all()) {
+            if (route.method().equals("GET")
+                    && route.rule().local()
+                    && !route.path().contains("{")) {
+                String body = http.get(url + route.path()).body();
+                boolean probe = route.path().matches(".*(ready|livez).*");
+                assertTrue(probe || !body.contains("server stopped"), route.path() + ": " + body);
+            }
+        }
+        assertEquals(200, http.get(url + "/pd/api/v1/config").statusCode());
     }
 
     /** Waits for signs of life that span more than the watchdog's timeout, at four in each. */

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 
 /** The previous release, built from this repository's history into {@code target/releases}. */
 public final class PreviousRelease {
-    /** The commit of the previous release, 0.9.0. */
-    private static final String RELEASE = "4a9c095c";
+    /** The commit of the previous release, 0.10.0. */
+    private static final String RELEASE = "d0d136eb";
 
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 

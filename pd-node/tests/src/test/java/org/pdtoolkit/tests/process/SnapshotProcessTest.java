@@ -47,6 +47,7 @@ import org.pdtoolkit.wire.mvccpb.KeyValue;
 /** Runs {@code pd-node snapshot} as a process, to save and restore clusters of real processes. */
 class SnapshotProcessTest {
     private static final int WRITES = 300;
+    private static final String TOKEN = "--initial-cluster-token=restored";
     private static final long LEASE = 77;
     private static final long BUMP = 1_000_000;
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
@@ -57,8 +58,8 @@ class SnapshotProcessTest {
 
     /**
      * A snapshot taken from a follower during writes holds the whole store at one revision. Three
-     * new members can be restored from it, and so can a single member with a bumped revision.
-     * Restoring a file that is not a snapshot creates no member.
+     * new members can be restored from it without any skip, and so can a single member with a
+     * bumped revision. Restoring a file that is not a snapshot creates no member.
      */
     @Test
     void newMembersAreRestoredFromASnapshotTakenUnderWrites() throws Exception {
@@ -81,6 +82,8 @@ class SnapshotProcessTest {
         }
         try (LocalCluster renewed = cluster("new", List.of("file", "h2", "file"))) {
             for (int i = 0; i < 3; i++) {
+                String refusal = run(2, restoreArguments(renewed, i, file));
+                assertTrue(refusal.contains("--initial-cluster-token is required"), refusal);
                 assertRefusals(renewed, i, file);
                 run(
                         0,
@@ -88,6 +91,9 @@ class SnapshotProcessTest {
                                 renewed,
                                 i,
                                 file,
+                                TOKEN,
+                                "--id-margin=0",
+                                "--timestamp-margin=0",
                                 "--storage=" + List.of("file", "h2", "file").get(i)));
             }
             start(renewed);
@@ -337,7 +343,7 @@ class SnapshotProcessTest {
         List<byte[]> files = List.of(bbolt, Arrays.copyOf(whole, whole.length - 512), flipped);
         String says = List.of("bbolt", "digest", "digest").get(member);
         Path bad = Files.write(directory.resolve("bad.db"), files.get(member));
-        String output = run(3, restoreArguments(cluster, member, bad));
+        String output = run(3, restoreArguments(cluster, member, bad, TOKEN));
         assertTrue(output.contains(says), output);
         assertTrue(output.contains(bad.toString()), output);
         assertFalse(output.contains("\tat "), output);

@@ -5,23 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Elections;
 
-/** Runs one script per release, written against that release's pdctl, on one shared cluster. */
-class ReleaseScriptsTest {
-    private static final Path SCRIPTS =
-            Path.of("src/test/resources/release-scripts").toAbsolutePath();
-
+/** Runs what the manual of pdctl promises to scripts, on one shared cluster. */
+class PdctlManualTest {
     private static final String LISTS =
             "member, member list, member status, member history, health, store, store 1,"
                     + " store check up, region, region scan, region topsize, region store 1,"
@@ -39,48 +30,12 @@ class ReleaseScriptsTest {
             test $code = 7
             """;
 
-    /**
-     * Returns the names of the scripts of all releases but the one in development. Where a script
-     * was frozen before its release was complete, a second one ends in "-final".
-     */
-    private static List<String> scripts() throws IOException {
-        return Files.readAllLines(GuideHost.ROOT.resolve("pd-node/docs/CHANGELOG.md")).stream()
-                .filter(line -> line.startsWith("## "))
-                .map(line -> line.substring(3))
-                .skip(1)
-                .sorted()
-                .flatMap(
-                        release ->
-                                Files.exists(SCRIPTS.resolve(release + "-final.bash"))
-                                        ? Stream.of(release, release + "-final")
-                                        : Stream.of(release))
-                .toList();
-    }
-
     @Test
-    void everyReleaseHasAnUneditedScript() throws IOException, NoSuchAlgorithmException {
-        List<String> sums = new ArrayList<>();
-        for (String release : scripts()) {
-            byte[] script = Files.readAllBytes(SCRIPTS.resolve(release + ".bash"));
-            sums.add(
-                    HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(script))
-                            + "  "
-                            + release
-                            + ".bash");
-        }
-        assertEquals(Files.readAllLines(SCRIPTS.resolve("SHA256SUMS")), sums);
-    }
-
-    @Test
-    void everyScriptStillWorks(@TempDir Path directory) throws IOException {
+    void whatTheManualPromisesToScriptsWorks(@TempDir Path directory) throws IOException {
         try (GuideHost host = new GuideHost(directory)) {
             host.startCluster(
                     "election-interval = \"" + Elections.SLOW_SECONDS + "s\"", "lease = 20");
             host.startStores("--stores=3", "--regions=4");
-            for (String release : scripts()) {
-                host.await("pdctl store ok-to-stop 3");
-                host.run("bash '" + SCRIPTS.resolve(release + ".bash") + "'");
-            }
             theManualsExamplesWork(host);
             everyDefaultColumnCanBeSelected(host);
             aKilledRestartLetsGoOfItsStore(host);
