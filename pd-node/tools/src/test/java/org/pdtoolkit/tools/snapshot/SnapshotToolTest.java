@@ -95,6 +95,7 @@ class SnapshotToolTest {
             directory.resolve(name),
             "--initial-cluster",
             CLUSTER,
+            "--initial-cluster-token=restored",
             "--advertise-peer-urls",
             name.equals("n4") ? "http://127.0.0.1:21001" : urlOf(name)
         };
