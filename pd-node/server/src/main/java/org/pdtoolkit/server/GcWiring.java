@@ -3,6 +3,7 @@ package org.pdtoolkit.server;
 import java.util.List;
 import org.pdtoolkit.cluster.gc.FutureTimestamps;
 import org.pdtoolkit.cluster.gc.GcHolds;
+import org.pdtoolkit.cluster.gc.GcTime;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.BackgroundPool;
@@ -35,7 +36,10 @@ final class GcWiring implements Wiring {
                 new SafePoints(
                         placement.kv(),
                         cluster.keyspaces(),
-                        SystemClock.INSTANCE::wallMillis,
+                        () ->
+                                new GcTime(
+                                        SystemClock.INSTANCE.wallMillis(),
+                                        placement.driver().lastTimestamp()),
                         readPool.executor(),
                         cluster.unreadableKeys());
         GcMetrics.register(node.metrics(), safePoints, placement.leadership()::serving);

@@ -72,7 +72,10 @@ class FutureTimestampsTest {
             node.require("DELETE " + PATH, "");
             assertEquals(List.of(), kinds());
 
-            node.require("pdpb.PD/UpdateGCSafePoint", "safe_point: " + nanos);
+            assertFalse(node.call("pdpb.PD/UpdateGCSafePoint", "safe_point: " + soon).ok());
+            assertEquals(List.of(), kinds());
+            // pd-server stores any value, and a move takes it along.
+            put(root + "gc/safe_point", Long.toHexString(nanos));
             ApiClient.Response refused = node.call("DELETE " + PATH, "");
             assertFalse(refused.ok());
             assertTrue(refused.text().contains("stores 1 may be running"), refused.text());

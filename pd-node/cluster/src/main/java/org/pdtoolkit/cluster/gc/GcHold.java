@@ -32,6 +32,9 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
  * @param firstNewKeyspaceId the first keyspace id that is allocated after the recovery
  */
 public record GcHold(String cause, long sinceMillis, long endsAt, long firstNewKeyspaceId) {
+    /** TiDB's shortest {@code tidb_gc_life_time}, by which its safe points lag at least. */
+    private static final long LIFE_TIME_MILLIS = 600_000;
+
     /**
      * Returns the hold on the scope's GC safe point, if one is in force.
      *
@@ -112,6 +115,21 @@ public record GcHold(String cause, long sinceMillis, long endsAt, long firstNewK
                     recovery.firstNewKeyspaceId());
         } catch (IllegalArgumentException e) {
             return new GcHold("unknown", 0, -1, Long.MAX_VALUE);
+        }
+    }
+
+    /**
+     * Refuses a barrier that the lost safe point may have passed, unless it renews a stored one.
+     *
+     * @param stored the barrier with the same id, or null
+     */
+    void requireProtectable(long ts, Barrier stored) {
+        long oldest = Timestamps.of(Math.max(0, sinceMillis - LIFE_TIME_MILLIS), 0);
+        if (GcRules.less(ts, oldest) && (stored == null || GcRules.less(ts, stored.ts()))) {
+            throw new ApiException(
+                    DataErrors.GC_BARRIER_BEFORE_RECOVERY,
+                    Long.toUnsignedString(ts),
+                    Long.toUnsignedString(oldest));
         }
     }
 

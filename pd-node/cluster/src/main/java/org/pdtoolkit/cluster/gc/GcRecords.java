@@ -32,6 +32,10 @@ import org.pdtoolkit.wire.JsonTree;
 final class GcRecords {
     private static final int DECIMAL = 10;
     private static final int HEXADECIMAL = 16;
+
+    /** The field of {@link Barrier#leadSeconds}, which pd-server ignores. Omitted if it is 0. */
+    private static final String LEAD = "tso_lead_seconds";
+
     private static final String UNREADABLE_REMEDY =
             "; this GC barrier blocks garbage collection until it is set again or deleted";
 
@@ -188,11 +192,20 @@ final class GcRecords {
     }
 
     private static Barrier barrier(Bytes id, Map<?, ?> fields) {
-        return new Barrier(id, timestamp(fields, "safe_point"), expiry(fields, "expired_at"));
+        return new Barrier(
+                id, timestamp(fields, "safe_point"), expiry(fields, "expired_at"), lead(fields));
     }
 
     private static Barrier globalBarrier(Bytes id, Map<?, ?> fields) {
-        return new Barrier(id, timestamp(fields, "barrier_ts"), expiry(fields, "expiration_time"));
+        return new Barrier(
+                id,
+                timestamp(fields, "barrier_ts"),
+                expiry(fields, "expiration_time"),
+                lead(fields));
+    }
+
+    private static long lead(Map<?, ?> fields) {
+        return fields.get(LEAD) instanceof Long seconds ? seconds : 0;
     }
 
     /**
@@ -328,7 +341,7 @@ final class GcRecords {
         if (!scope.shared()) {
             fields.put("keyspace_id", scope.keyspaceId());
         }
-        return JsonTree.encode(fields);
+        return withLead(fields, barrier);
     }
 
     private static Bytes globalBarrier(Barrier barrier) {
@@ -338,6 +351,13 @@ final class GcRecords {
         fields.put(
                 "expiration_time",
                 barrier.expirySeconds() == Barrier.NEVER ? 0L : barrier.expirySeconds());
+        return withLead(fields, barrier);
+    }
+
+    private static Bytes withLead(Map<String, Object> fields, Barrier barrier) {
+        if (barrier.leadSeconds() != 0) {
+            fields.put(LEAD, barrier.leadSeconds());
+        }
         return JsonTree.encode(fields);
     }
 

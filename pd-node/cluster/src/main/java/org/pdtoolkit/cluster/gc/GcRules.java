@@ -60,14 +60,13 @@ public final class GcRules {
      * Advances the txn safe point to {@code target} or to the oldest blocker, and removes expired
      * barriers.
      */
-    public static GcChange<TxnAdvance> advanceTxnSafePoint(
-            GcState state, long target, long nowMillis) {
+    public static GcChange<TxnAdvance> advanceTxnSafePoint(GcState state, long target, GcTime now) {
         long before = state.txnSafePoint();
         if (less(target, before)) {
             throw new GcRuleException(TXN_SAFE_POINT_DECREASES, text(before), text(target));
         }
-        Map<Bytes, Barrier> barriers = unexpired(state.barriers(), nowMillis);
-        Map<Bytes, Barrier> globalBarriers = unexpired(state.globalBarriers(), nowMillis);
+        Map<Bytes, Barrier> barriers = unexpired(state.barriers(), now);
+        Map<Bytes, Barrier> globalBarriers = unexpired(state.globalBarriers(), now);
         Optional<Blocker> blocker = blocker(barriers, state, globalBarriers, target);
         long limit = blocker.map(Blocker::ts).orElse(target);
         long reached = less(limit, before) ? before : limit;
@@ -81,10 +80,10 @@ public final class GcRules {
         return new GcChange<>(next, new TxnAdvance(before, reached, blocker));
     }
 
-    private static Map<Bytes, Barrier> unexpired(Map<Bytes, Barrier> barriers, long nowMillis) {
+    private static Map<Bytes, Barrier> unexpired(Map<Bytes, Barrier> barriers, GcTime now) {
         Map<Bytes, Barrier> living = new TreeMap<>(barriers);
         living.values()
-                .removeIf(barrier -> !barrier.id().equals(GC_WORKER) && barrier.expired(nowMillis));
+                .removeIf(barrier -> !barrier.id().equals(GC_WORKER) && barrier.expired(now));
         return living;
     }
 
@@ -137,10 +136,10 @@ public final class GcRules {
      * without TiDB makes no other call, so the txn safe point advances too, as far as the blockers
      * allow.
      */
-    public static GcChange<Advance> raiseGcSafePoint(GcState state, long target, long nowMillis) {
+    public static GcChange<Advance> raiseGcSafePoint(GcState state, long target, GcTime now) {
         GcState allowed =
                 less(state.txnSafePoint(), target)
-                        ? advanceTxnSafePoint(state, target, nowMillis).next()
+                        ? advanceTxnSafePoint(state, target, now).next()
                         : state;
         return advanceGcSafePoint(
                 allowed, max(state.gcSafePoint(), min(target, allowed.txnSafePoint())));
@@ -159,21 +158,21 @@ public final class GcRules {
     }
 
     /** Returns {@code target}, or the timestamp of the oldest unexpired barrier before it. */
-    static long limitByBarriers(GcState state, long target, long nowMillis) {
-        return blocker(unexpired(state.barriers(), nowMillis), state, Map.of(), target)
+    static long limitByBarriers(GcState state, long target, GcTime now) {
+        return blocker(unexpired(state.barriers(), now), state, Map.of(), target)
                 .map(Blocker::ts)
                 .orElse(target);
     }
 
     /** Sets a barrier, replacing any barrier with the same id, even one with a later timestamp. */
     public static GcChange<Barrier> setBarrier(
-            GcState state, Bytes id, long ts, long ttlSeconds, long nowMillis) {
+            GcState state, Bytes id, long ts, long ttlSeconds, GcTime now) {
         requirePositiveTtl(ttlSeconds);
         requireId(id);
         if (less(ts, state.txnSafePoint())) {
             throw new GcRuleException(BARRIER_TOO_LATE, text(ts), text(state.txnSafePoint()));
         }
-        Barrier barrier = Barrier.withTtl(id, ts, ttlSeconds, nowMillis);
+        Barrier barrier = Barrier.withTtl(id, ts, ttlSeconds, now);
         return new GcChange<>(state.withBarriers(with(state.barriers(), barrier)), barrier);
     }
 
@@ -202,7 +201,7 @@ public final class GcRules {
             Bytes id,
             long ts,
             long ttlSeconds,
-            long nowMillis,
+            GcTime now,
             OwnedTxnSafePoint newest) {
         requirePositiveTtl(ttlSeconds);
         requireNotEmpty(id);
@@ -210,7 +209,7 @@ public final class GcRules {
             throw new GcRuleException(
                     GLOBAL_BARRIER_TOO_LATE, text(ts), text(newest.ts()), newest.owner());
         }
-        Barrier barrier = Barrier.withTtl(id, ts, ttlSeconds, nowMillis);
+        Barrier barrier = Barrier.withTtl(id, ts, ttlSeconds, now);
         return new GcChange<>(
                 state.withGlobalBarriers(with(state.globalBarriers(), barrier)), barrier);
     }

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
@@ -37,7 +36,7 @@ import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 public final class SafePoints {
     private final GcStore store;
     private final KeyspaceDirectory keyspaces;
-    private final LongSupplier wallMillis;
+    private final Supplier<GcTime> clock;
     private final Map<Long, GcProgress> progress = new ConcurrentSkipListMap<>();
 
     /**
@@ -76,12 +75,12 @@ public final class SafePoints {
      * Creates an instance without a read executor: reads run on whichever thread completes the KV
      * store's future.
      */
-    public SafePoints(PdKv kv, KeyspaceDirectory keyspaces, LongSupplier wallMillis) {
-        this(kv, keyspaces, wallMillis, Runnable::run, new UnreadableKeys());
+    public SafePoints(PdKv kv, KeyspaceDirectory keyspaces, Supplier<GcTime> clock) {
+        this(kv, keyspaces, clock, Runnable::run, new UnreadableKeys());
     }
 
     /**
-     * @param wallMillis supplies the Unix time, used to expire barriers
+     * @param clock supplies the time, which expires barriers and limits safe points
      * @param reader the executor for reads, whose cost grows with the number of barriers and
      *     keyspaces
      * @param unreadable collects the keys of barriers that cannot be parsed
@@ -89,12 +88,12 @@ public final class SafePoints {
     public SafePoints(
             PdKv kv,
             KeyspaceDirectory keyspaces,
-            LongSupplier wallMillis,
+            Supplier<GcTime> clock,
             Executor reader,
             UnreadableKeys unreadable) {
         this.store = new GcStore(kv, reader, unreadable);
         this.keyspaces = keyspaces;
-        this.wallMillis = wallMillis;
+        this.clock = clock;
     }
 
     /** Reads the GC state of all keyspaces without a running cluster, to find unreadable keys. */
@@ -117,9 +116,23 @@ public final class SafePoints {
         }
     }
 
-    /** Returns the Unix time that is used to expire barriers. */
-    public long nowMillis() {
-        return wallMillis.getAsLong();
+    /** Returns the time that is used to expire barriers. Only the PD leader knows it. */
+    public GcTime now() {
+        return clock.get();
+    }
+
+    /**
+     * Refuses a safe point in the future, even if a barrier would limit it: GC would remove
+     * versions that running transactions read.
+     */
+    private void requireReached(long target) {
+        long current = now().timestamp();
+        if (GcRules.less(current, target)) {
+            throw new ApiException(
+                    DataErrors.SAFE_POINT_IN_FUTURE,
+                    Long.toUnsignedString(target),
+                    Long.toUnsignedString(current));
+        }
     }
 
     /**
@@ -178,7 +191,7 @@ public final class SafePoints {
     private long limited(GcStore.View view, GcScope scope, long target) {
         return alsoUnified(scope)
                 ? GcRules.limitByBarriers(
-                        view.state(GcScope.SHARED, BarrierSelection.SCOPED), target, nowMillis())
+                        view.state(GcScope.SHARED, BarrierSelection.SCOPED), target, now())
                 : target;
     }
 
@@ -193,14 +206,16 @@ public final class SafePoints {
     }
 
     public CompletableFuture<GcRules.TxnAdvance> advanceTxnSafePoint(long keyspaceId, long target) {
+        requireReached(target);
         return change(
                 advanceableScope(keyspaceId),
                 BarrierSelection.BLOCKERS,
-                s -> GcRules.advanceTxnSafePoint(s, target, nowMillis()));
+                s -> GcRules.advanceTxnSafePoint(s, target, now()));
     }
 
     /** Advances the txn safe point for a legacy client, and ignores a smaller target. */
     CompletableFuture<GcRules.TxnAdvance> raiseTxnSafePoint(GcScope scope, long target) {
+        requireReached(target);
         return store.change(
                 scope,
                 BarrierSelection.BLOCKERS,
@@ -208,7 +223,7 @@ public final class SafePoints {
                         GcRules.advanceTxnSafePoint(
                                 s,
                                 GcRules.max(s.txnSafePoint(), limited(view, scope, target)),
-                                nowMillis()));
+                                now()));
     }
 
     /** Returns the oldest timestamp at which a barrier can still protect the keyspace's data. */
@@ -224,6 +239,7 @@ public final class SafePoints {
     }
 
     public CompletableFuture<GcRules.Advance> advanceGcSafePoint(long keyspaceId, long target) {
+        requireReached(target);
         GcScope scope = advanceableScope(keyspaceId);
         return change(scope, BarrierSelection.NONE, s -> GcRules.advanceGcSafePoint(s, target))
                 .thenApply(advance -> recordProgress(scope, advance));
@@ -231,13 +247,14 @@ public final class SafePoints {
 
     private GcRules.Advance recordProgress(GcScope scope, GcRules.Advance advance) {
         if (advance.reached() != advance.before()) {
+            long millis = now().wallMillis();
             progress.compute(
                     scope.keyspaceId(),
                     (id, last) ->
                             new GcProgress(
                                     id,
                                     advance.reached(),
-                                    nowMillis(),
+                                    millis,
                                     advance.before(),
                                     last != null && last.safePoint() == advance.before()
                                             ? last.advancedMillis()
@@ -257,6 +274,7 @@ public final class SafePoints {
      * a {@link GcHold}.
      */
     public CompletableFuture<GcRules.Advance> raiseGcSafePoint(long keyspaceId, long target) {
+        requireReached(target);
         GcScope scope = legacyScope(keyspaceId);
         return store.change(
                         scope,
@@ -271,7 +289,7 @@ public final class SafePoints {
         long current = served.state().gcSafePoint();
         if (GcRules.less(current, target)) {
             GcChange<GcRules.Advance> change =
-                    GcRules.raiseGcSafePoint(state, limited(view, scope, target), nowMillis());
+                    GcRules.raiseGcSafePoint(state, limited(view, scope, target), now());
             if (GcRules.less(current, change.result().reached())) {
                 return change;
             }
@@ -397,9 +415,9 @@ public final class SafePoints {
                     GcState strictest = s.withTxnSafePoint(oldestProtectable(view, keyspaceId));
                     GcChange<Barrier> set =
                             mapRuleException(
-                                    () ->
-                                            GcRules.setBarrier(
-                                                    strictest, id, ts, ttlSeconds, nowMillis()));
+                                    () -> GcRules.setBarrier(strictest, id, ts, ttlSeconds, now()));
+                    view.hold(scope(keyspaceId))
+                            .ifPresent(hold -> hold.requireProtectable(ts, s.barriers().get(id)));
                     return new GcChange<>(s.withBarriers(set.next().barriers()), set.result());
                 });
     }
@@ -482,10 +500,17 @@ public final class SafePoints {
                 BarrierSelection.global(id),
                 (s, view) -> {
                     GcRules.OwnedTxnSafePoint newest = newestTxnSafePoint(view);
-                    return mapRuleException(
-                            () ->
-                                    GcRules.setGlobalBarrier(
-                                            s, id, ts, ttlSeconds, nowMillis(), newest));
+                    GcChange<Barrier> set =
+                            mapRuleException(
+                                    () ->
+                                            GcRules.setGlobalBarrier(
+                                                    s, id, ts, ttlSeconds, now(), newest));
+                    view.hold(GcScope.SHARED)
+                            .ifPresent(
+                                    hold ->
+                                            hold.requireProtectable(
+                                                    ts, s.globalBarriers().get(id)));
+                    return set;
                 });
     }
 

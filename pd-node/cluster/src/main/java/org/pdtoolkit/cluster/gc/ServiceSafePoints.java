@@ -61,7 +61,7 @@ public final class ServiceSafePoints {
         List<Barrier> services = new ArrayList<>(state.barriers().values());
         services.removeIf(barrier -> barrier.id().equals(GcRules.GC_WORKER));
         services.add(new Barrier(GcRules.GC_WORKER, state.txnSafePoint(), Barrier.NEVER));
-        long now = safePoints.nowMillis();
+        GcTime now = safePoints.now();
         long minTs = state.txnSafePoint();
         for (Barrier service : services) {
             if (!service.expired(now) && Long.compareUnsigned(service.ts(), minTs) < 0) {

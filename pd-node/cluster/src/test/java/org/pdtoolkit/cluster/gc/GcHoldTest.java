@@ -45,7 +45,8 @@ class GcHoldTest {
     private final Records keyspaces =
             Records.of(Map.of(KeyPath.keyspaceMetaPath(KEYSPACE), keyspace(KEYSPACE)));
     private final SafePoints safePoints =
-            new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> NOW);
+            new SafePoints(
+                    kv, new KeyspaceDirectory(() -> keyspaces), () -> new GcTime(NOW, 2 * END));
     private final GcHolds holds = new GcHolds(safePoints, cluster);
 
     private static Bytes keyspace(long id) {
@@ -119,6 +120,34 @@ class GcHoldTest {
 
         assertEquals(held, safePoints.state(KEYSPACE, false).join().hold().isPresent());
         assertHeld(SHARED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {SHARED, KEYSPACE})
+    void grantsNoNewBarrierThatTheLostSafePointMayHavePassed(long keyspace) {
+        long oldest = Timestamps.of(NOW - 600_000, 0);
+        Bytes known = Bytes.utf8("cdc");
+        Bytes added = Bytes.utf8("br");
+        ServiceSafePoints services = new ServiceSafePoints(safePoints);
+        safePoints.setBarrier(keyspace, known, oldest - 9, 60).join();
+        safePoints.setGlobalBarrier(known, oldest - 9, 60).join();
+        recover(NOW);
+
+        for (CompletableFuture<?> call :
+                List.of(
+                        safePoints.setBarrier(keyspace, added, oldest - 1, 60),
+                        safePoints.setBarrier(keyspace, known, oldest - 10, 60),
+                        safePoints.setGlobalBarrier(added, oldest - 1, 60),
+                        services.update(keyspace, added, oldest - 1, 60),
+                        services.update(keyspace, Bytes.utf8("native_br"), oldest - 1, 60))) {
+            assertEquals(DataErrors.GC_BARRIER_BEFORE_RECOVERY, error(call));
+        }
+        services.update(keyspace, known, oldest - 9, 60).join();
+        safePoints.setGlobalBarrier(known, oldest - 8, 60).join();
+        safePoints.setBarrier(keyspace, added, oldest, 60).join();
+
+        holds.release(true).join();
+        safePoints.setBarrier(keyspace, added, oldest - 1, 60).join();
     }
 
     @Test

@@ -42,7 +42,9 @@ class GcMigrationPropertyTest {
     private long seconds = 1_000;
     private final SafePoints node =
             new SafePoints(
-                    kv, new KeyspaceDirectory(() -> Records.of(Map.of())), () -> seconds * 1_000);
+                    kv,
+                    new KeyspaceDirectory(() -> Records.of(Map.of())),
+                    () -> GcTime.at(seconds * 1_000));
     private final Map<String, Barrier> granted = new TreeMap<>();
     private boolean onRelease = true;
 
@@ -136,7 +138,7 @@ class GcMigrationPropertyTest {
 
     private void grant(boolean accepted, String id, long ts, long ttl) {
         if (accepted) {
-            granted.put(id, Barrier.withTtl(Bytes.utf8(id), ts, ttl, seconds * 1_000));
+            granted.put(id, Barrier.withTtl(Bytes.utf8(id), ts, ttl, GcTime.at(seconds * 1_000)));
         }
     }
 
@@ -194,7 +196,8 @@ class GcMigrationPropertyTest {
         }
         for (Barrier grant : granted.values()) {
             assertTrue(
-                    grant.expired(seconds * 1_000) || Math.max(round, stored()) <= grant.ts(),
+                    grant.expired(GcTime.at(seconds * 1_000))
+                            || Math.max(round, stored()) <= grant.ts(),
                     at + ": GC passes " + grant);
         }
     }

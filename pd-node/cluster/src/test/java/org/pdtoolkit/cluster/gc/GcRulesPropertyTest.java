@@ -45,10 +45,10 @@ class GcRulesPropertyTest {
         long near = Math.max(0, state.txnSafePoint() + chance.nextInt(-10, 40));
         long ttl = chance.nextInt(10) == 0 ? Barrier.NEVER : chance.nextInt(-1, 20);
         return switch (chance.nextInt(7)) {
-            case 0, 1 -> () -> GcRules.advanceTxnSafePoint(state, near, now);
+            case 0, 1 -> () -> GcRules.advanceTxnSafePoint(state, near, GcTime.at(now));
             case 2 -> () -> GcRules.advanceGcSafePoint(state, near);
-            case 3 -> () -> GcRules.raiseGcSafePoint(state, near, now);
-            case 4 -> () -> GcRules.setBarrier(state, id, near, ttl, now);
+            case 3 -> () -> GcRules.raiseGcSafePoint(state, near, GcTime.at(now));
+            case 4 -> () -> GcRules.setBarrier(state, id, near, ttl, GcTime.at(now));
             case 5 ->
                     () ->
                             GcRules.setGlobalBarrier(
@@ -56,7 +56,7 @@ class GcRulesPropertyTest {
                                     id,
                                     near,
                                     ttl,
-                                    now,
+                                    GcTime.at(now),
                                     new GcRules.OwnedTxnSafePoint(state.txnSafePoint(), "all"));
             default ->
                     chance.nextBoolean()
@@ -71,12 +71,12 @@ class GcRulesPropertyTest {
         assertTrue(after.gcSafePoint() <= after.txnSafePoint(), at + ": GC ahead of transactions");
         for (Barrier barrier : after.barriers().values()) {
             assertTrue(
-                    barrier.expired(now) || after.txnSafePoint() <= barrier.ts(),
+                    barrier.expired(GcTime.at(now)) || after.txnSafePoint() <= barrier.ts(),
                     at + ": past barrier " + barrier);
         }
         for (Barrier barrier : after.globalBarriers().values()) {
             assertTrue(
-                    barrier.expired(now) || after.txnSafePoint() <= barrier.ts(),
+                    barrier.expired(GcTime.at(now)) || after.txnSafePoint() <= barrier.ts(),
                     at + ": past global barrier " + barrier);
         }
     }

@@ -17,7 +17,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.gc.GcRuleException.Reason;
 
 class GcRulesTest {
-    private static final long NOW = 1_000_500;
+    private static final GcTime NOW = GcTime.at(1_000_500);
 
     /** Parses space-separated barriers, each {@code id:ts} or {@code id:ts:expirySeconds}. */
     private static Map<Bytes, Barrier> barriers(String text) {
@@ -151,15 +151,15 @@ class GcRulesTest {
         Barrier barrier = GcRules.setBarrier(state(0, 0, ""), Bytes.utf8("a"), 5, 10, NOW).result();
         assertEquals(1_011, barrier.expirySeconds());
         assertEquals(10, barrier.ttlSeconds(NOW));
-        assertFalse(barrier.expired(NOW + 10_000));
-        assertTrue(barrier.expired(NOW + 10_501));
-        assertEquals(0, barrier.ttlSeconds(NOW + 99_000));
+        assertFalse(barrier.expired(GcTime.at(NOW.wallMillis() + 10_000)));
+        assertTrue(barrier.expired(GcTime.at(NOW.wallMillis() + 10_501)));
+        assertEquals(0, barrier.ttlSeconds(GcTime.at(NOW.wallMillis() + 99_000)));
         Barrier eternal =
                 GcRules.setBarrier(state(0, 0, ""), Bytes.utf8("a"), 5, 9_223_372_037L, NOW)
                         .result();
         assertEquals(Barrier.NEVER, eternal.expirySeconds());
         assertEquals(Barrier.NEVER, eternal.ttlSeconds(NOW));
-        assertFalse(eternal.expired(Long.MAX_VALUE));
+        assertFalse(eternal.expired(new GcTime(Long.MAX_VALUE, Long.MAX_VALUE)));
     }
 
     @Test

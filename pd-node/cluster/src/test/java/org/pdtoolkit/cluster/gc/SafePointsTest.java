@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +29,7 @@ import org.pdtoolkit.cluster.record.UnreadableKeys;
 import org.pdtoolkit.cluster.support.MemoryKv;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.tso.Timestamps;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
@@ -42,7 +45,7 @@ class SafePointsTest {
                             "keyspaces/meta/00000000", keyspace(0, "DEFAULT", ""),
                             "keyspaces/meta/00000005", keyspace(5, "shop", "keyspace_level")));
     private final SafePoints safePoints =
-            new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> 1_000_000);
+            new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> GcTime.at(1_000_000));
 
     private static Bytes keyspace(int id, String name, String gc) {
         return keyspace(id, name, gc, KeyspaceState.ENABLED);
@@ -149,7 +152,8 @@ class SafePointsTest {
                                 "keyspaces/meta/00000005",
                                 keyspace(5, "shop", "keyspace_level", state)));
         SafePoints later =
-                new SafePoints(kv, new KeyspaceDirectory(() -> changed), () -> 1_000_000);
+                new SafePoints(
+                        kv, new KeyspaceDirectory(() -> changed), () -> GcTime.at(1_000_000));
         assertEquals(
                 covered,
                 later.setGlobalBarrier(Bytes.utf8("br"), 19, 60).isCompletedExceptionally());
@@ -242,7 +246,8 @@ class SafePointsTest {
     @ValueSource(longs = {SHARED, 5})
     @Tag("slow")
     void anyNumberOfExpiredBarriersIsRemovedByOneAdvance(long keyspace) {
-        SafePoints earlier = new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> 0);
+        SafePoints earlier =
+                new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> GcTime.at(1));
         for (int i = 0; i < 5_000; i++) {
             earlier.setBarrier(keyspace, Bytes.utf8("b" + i), 10, 1).join();
         }
@@ -271,7 +276,7 @@ class SafePointsTest {
                 new SafePoints(
                         kv,
                         new KeyspaceDirectory(() -> keyspaces),
-                        () -> 1_000_000,
+                        () -> GcTime.at(1_000_000),
                         Runnable::run,
                         unreadable);
         Bytes id = Bytes.utf8("bad");
@@ -287,6 +292,72 @@ class SafePointsTest {
         gc.deleteGlobalBarrier(id).join();
         assertEquals(Map.of(), unreadable.reasons());
         assertEquals(80, gc.advanceTxnSafePoint(SHARED, 90).join().reached());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {SHARED, 5})
+    void noCallAdvancesASafePointBeyondTheCurrentTimestamp(long keyspace) {
+        long current = safePoints.now().timestamp();
+        ServiceSafePoints services = new ServiceSafePoints(safePoints);
+        List<LongFunction<CompletableFuture<?>>> calls =
+                List.of(
+                        ts -> safePoints.advanceTxnSafePoint(keyspace, ts),
+                        ts -> safePoints.advanceGcSafePoint(keyspace, ts),
+                        ts -> safePoints.raiseGcSafePoint(keyspace, ts),
+                        ts -> safePoints.raiseGcSafePoint(0, ts),
+                        ts -> services.update(keyspace, GcRules.GC_WORKER, ts, Barrier.NEVER),
+                        ts -> services.update(0, GcRules.GC_WORKER, ts, Barrier.NEVER));
+        safePoints.setGlobalBarrier(Bytes.utf8("future"), current + 1, 60).join();
+
+        for (LongFunction<CompletableFuture<?>> call : calls) {
+            for (long ts : new long[] {current + 1, Long.MAX_VALUE, -1}) {
+                assertTrue(refusal(() -> call.apply(ts)).contains("above the current timestamp"));
+            }
+        }
+        assertEquals("1", kv.get("/pd/7/gc/gc_state_revision"));
+        calls.forEach(call -> call.apply(current).join());
+        assertEquals(current, safePoints.gcSafePoint(keyspace).join());
+    }
+
+    /** The columns are the errors of the clocks in seconds, when the barrier is set and later. */
+    @ParameterizedTest
+    @CsvSource({
+        "0, 0, 0, 0",
+        "0, 0, 7200, 0",
+        "-7200, 0, 0, 0",
+        "-7200, 0, -7200, 0",
+        "7200, 0, 7200, 0",
+        "0, 0, 0, 600",
+        "0, 600, 0, 600",
+        "0, 600, 7200, 600",
+        "0, -7200, 0, 0"
+    })
+    void aBarrierHoldsForItsTtlWhenEitherClockJumps(
+            long wall, long tso, long laterWall, long laterTso) {
+        Bytes id = Bytes.utf8("br");
+        List<Function<SafePoints, CompletableFuture<?>>> calls =
+                List.of(
+                        leader -> leader.setBarrier(5, id, 10, 60),
+                        leader -> leader.setGlobalBarrier(id, 10, 60),
+                        leader -> new ServiceSafePoints(leader).update(5, id, 10, 60));
+        for (Function<SafePoints, CompletableFuture<?>> call : calls) {
+            MemoryKv store = new MemoryKv();
+            call.apply(leaderAt(store, wall, tso)).join();
+
+            SafePoints inTime = leaderAt(store, laterWall + 60, laterTso + 60);
+            assertEquals(10, inTime.advanceTxnSafePoint(5, 90).join().reached());
+            SafePoints late = leaderAt(store, laterWall + 61, laterTso + 61);
+            assertEquals(90, late.advanceTxnSafePoint(5, 90).join().reached());
+        }
+    }
+
+    private SafePoints leaderAt(MemoryKv store, long wallSeconds, long tsoSeconds) {
+        long start = 1_700_000_000;
+        GcTime time =
+                new GcTime(
+                        (start + wallSeconds) * 1_000,
+                        Timestamps.of((start + tsoSeconds) * 1_000, 0));
+        return new SafePoints(store, new KeyspaceDirectory(() -> keyspaces), () -> time);
     }
 
     @Test
@@ -314,7 +385,7 @@ class SafePointsTest {
                 new SafePoints(
                         kv,
                         new KeyspaceDirectory(() -> keyspaces),
-                        () -> 0,
+                        () -> GcTime.at(1),
                         reads::add,
                         new UnreadableKeys());
         List<CompletableFuture<?>> changes = new ArrayList<>();
@@ -338,7 +409,8 @@ class SafePointsTest {
     @Test
     void progressHasTheLastTwoAdvances() {
         long[] now = {1_000};
-        SafePoints timed = new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> now[0]);
+        SafePoints timed =
+                new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> GcTime.at(now[0]));
         timed.advanceTxnSafePoint(SHARED, 90).join();
         timed.advanceGcSafePoint(SHARED, 10).join();
         now[0] = 2_000;
@@ -400,7 +472,9 @@ class SafePointsTest {
                                     "keyspaces/meta/00000001", keyspace(1, "other", "")));
             SafePoints points =
                     new SafePoints(
-                            new MemoryKv(), new KeyspaceDirectory(() -> unified), () -> 1_000);
+                            new MemoryKv(),
+                            new KeyspaceDirectory(() -> unified),
+                            () -> GcTime.at(1_000));
             ServiceSafePoints services = new ServiceSafePoints(points);
             Map<Service, Long> granted = new HashMap<>();
             for (int call = 0; call < 8; call++) {

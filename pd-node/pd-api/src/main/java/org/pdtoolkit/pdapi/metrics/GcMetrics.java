@@ -14,6 +14,7 @@ import org.pdtoolkit.cluster.gc.Barrier;
 import org.pdtoolkit.cluster.gc.BarrierIds;
 import org.pdtoolkit.cluster.gc.GcScope;
 import org.pdtoolkit.cluster.gc.GcState;
+import org.pdtoolkit.cluster.gc.GcTime;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.net.observe.MetricRegistry;
 import org.pdtoolkit.net.observe.MetricSamples;
@@ -109,7 +110,7 @@ public final class GcMetrics {
     /** Returns empty if GC has not run in the scope, and no barrier keeps it from starting. */
     private Optional<Lag> lag(SafePoints.KeyspaceGcState scope, Collection<Barrier> global) {
         GcState state = scope.state();
-        long now = safePoints.nowMillis();
+        GcTime now = safePoints.now();
         Optional<Barrier> holder =
                 Stream.concat(state.barriers().values().stream(), global.stream())
                         .filter(barrier -> !barrier.expired(now))
@@ -128,6 +129,6 @@ public final class GcMetrics {
                                 ? "none"
                                 : Long.toString(scope.keyspaceId()),
                         holder.map(barrier -> BarrierIds.display(barrier.id())).orElse("gc_worker"),
-                        Math.max(0, now - (point >>> TSO_LOGICAL_BITS))));
+                        Math.max(0, now.wallMillis() - (point >>> TSO_LOGICAL_BITS))));
     }
 }

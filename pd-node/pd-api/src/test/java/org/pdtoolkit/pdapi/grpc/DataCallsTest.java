@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.cluster.gc.GcTime;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.keyspace.KeyspaceRecords;
@@ -67,7 +68,7 @@ class DataCallsTest {
             new ScriptedScheduling(new KeyspaceRecords(() -> NOW));
     private final AdapterTimer timer = new AdapterTimer();
     private final KeyspaceDirectory directory = new KeyspaceDirectory(cluster::records);
-    private final SafePoints safePoints = new SafePoints(kv, directory, () -> NOW);
+    private final SafePoints safePoints = new SafePoints(kv, directory, () -> GcTime.at(NOW));
     private final Keyspaces keyspaces = new Keyspaces(cluster, directory, () -> NOW, timer);
     private final ResourceGroups groups = new ResourceGroups(kv, () -> NOW);
     private final CallAdmission admission = CallAdmission.of(placement, placement, this::confirm);
@@ -206,7 +207,8 @@ class DataCallsTest {
     @Test
     void aNewBarrierShowsAllOfTheTimeThatWasAskedFor() {
         AtomicLong clock = new AtomicLong(999);
-        GcCalls slow = new GcCalls(new SafePoints(kv, directory, () -> clock.getAndAdd(700)));
+        GcCalls slow =
+                new GcCalls(new SafePoints(kv, directory, () -> GcTime.at(clock.getAndAdd(700))));
         try (CallsPort other = new CallsPort(placement, List.of(slow))) {
             assertEquals(
                     "new_barrier_info { barrier_id: \"cdc\" barrier_ts: 9 ttl_seconds: 60 }",

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.gc.Barrier;
 import org.pdtoolkit.cluster.gc.GcScope;
+import org.pdtoolkit.cluster.gc.GcTime;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.keyspace.KeyspaceRecords;
@@ -55,7 +56,7 @@ class DataEndpointsTest {
             new ScriptedScheduling(new KeyspaceRecords(() -> NOW), replication);
     private final KeyspaceDirectory directory = new KeyspaceDirectory(cluster::records);
     private final MemoryKv kv = new MemoryKv();
-    private final SafePoints safePoints = new SafePoints(kv, directory, () -> NOW);
+    private final SafePoints safePoints = new SafePoints(kv, directory, () -> GcTime.at(NOW));
     private final AdapterTimer timer = new AdapterTimer();
     private final Router router = new Router();
 

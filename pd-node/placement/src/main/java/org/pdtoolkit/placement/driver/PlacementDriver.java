@@ -376,6 +376,20 @@ public final class PlacementDriver
         return timestamp;
     }
 
+    /**
+     * Returns an upper bound of the global timestamps allocated so far, which advances with the TSO
+     * clock. Thread-safe, and needs no Local TSO allocator.
+     *
+     * @throws PlacementException NOT_LEADER
+     */
+    public long lastTimestamp() {
+        ServingTerm current = timestampTerm;
+        if (current == null) {
+            throw new PlacementException(PlacementError.NOT_LEADER, "not leader");
+        }
+        return current.oracle().last();
+    }
+
     @Override
     public CompletableFuture<Long> allocateGlobalTimestamps(long count) {
         try {

@@ -71,7 +71,7 @@ final class GcClient extends AuditedClient {
 
     private static SafePoints safePoints(AuditedRequest request) {
         return new SafePoints(
-                request, new KeyspaceDirectory(request::records), request.server::wallMillis);
+                request, new KeyspaceDirectory(request::records), request.server::gcTime);
     }
 
     /** Returns the shared scope, or a keyspace with keyspace-level GC. */

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import org.pdtoolkit.cluster.assembly.AssemblyListener;
 import org.pdtoolkit.cluster.assembly.ClusterAssembly;
 import org.pdtoolkit.cluster.assembly.ClusterExecutors;
+import org.pdtoolkit.cluster.gc.GcTime;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.cluster.history.MemoryHistory;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
@@ -117,7 +118,7 @@ final class ServerProcess implements TimeSource, ClusterExecutors {
         StoreHeartbeats heartbeats = new StoreHeartbeats(cluster, stores, this::wallNanos);
         BucketReports buckets = new BucketReports(cluster, (store, taken, period) -> {});
         SafePoints safePoints =
-                new SafePoints(driver, new KeyspaceDirectory(cluster::records), this::wallMillis);
+                new SafePoints(driver, new KeyspaceDirectory(cluster::records), this::gcTime);
         PdChecks checks = new PdChecks(driver, driver);
         List<PdCalls> calls =
                 List.of(
@@ -241,6 +242,10 @@ final class ServerProcess implements TimeSource, ClusterExecutors {
     @Override
     public long wallMillis() {
         return node.wallMillis();
+    }
+
+    GcTime gcTime() {
+        return new GcTime(wallMillis(), driver.lastTimestamp());
     }
 
     long wallNanos() {

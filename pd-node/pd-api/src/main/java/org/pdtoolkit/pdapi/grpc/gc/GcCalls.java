@@ -173,7 +173,7 @@ public final class GcCalls implements PdCalls {
         return GCBarrierInfo.newBuilder()
                 .setBarrierId(BarrierIds.display(barrier.id()))
                 .setBarrierTs(barrier.ts())
-                .setTtlSeconds(barrier.ttlSeconds(safePoints.nowMillis()))
+                .setTtlSeconds(barrier.ttlSeconds(safePoints.now()))
                 .build();
     }
 
@@ -185,7 +185,7 @@ public final class GcCalls implements PdCalls {
         return GlobalGCBarrierInfo.newBuilder()
                 .setBarrierId(BarrierIds.display(barrier.id()))
                 .setBarrierTs(barrier.ts())
-                .setTtlSeconds(barrier.ttlSeconds(safePoints.nowMillis()))
+                .setTtlSeconds(barrier.ttlSeconds(safePoints.now()))
                 .build();
     }
 
