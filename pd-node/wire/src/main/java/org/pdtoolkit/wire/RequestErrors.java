@@ -71,6 +71,11 @@ public enum RequestErrors implements ErrorRow {
             refused(500).named(Hints.RECOVERY),
             "PD has no record of stores %s, which may hold data that the recovery would replace",
             "restart these stores, so that they register; if they are lost, list them as failed"),
+    RECOVERY_NO_SURVIVOR(
+            "PD-1998",
+            refused(500).named(Hints.RECOVERY),
+            "the recovery would leave no TiKV store that is Up",
+            "check the network between PD and the stores. If all of them are lost, start an empty TiKV store first; to keep an Offline store, run 'pdctl store cancel-delete'"),
     RECOVERY_STORES(
             "PD-1975", refused(400), "Store ids are invalid", "send a list of integer store ids"),
     RECOVERY_OPTION(
@@ -106,6 +111,11 @@ public enum RequestErrors implements ErrorRow {
             refused(400).named("core:ErrStoreDestroyed"),
             "store %s has been physically destroyed",
             "the store was deleted with force and cannot rejoin"),
+    STORE_NOT_SILENT(
+            "PD-1997",
+            refused(400),
+            "store %s may be running: this PD leader has not missed its heartbeats for 20 s",
+            "stop the store and try again 20 seconds later, or delete it without force"),
     STORES_NOT_ENOUGH(
             "PD-1908",
             refused(400).named("core:ErrStoresNotEnough"),

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.pdtoolkit.cluster.events.EventLog;
 import org.pdtoolkit.cluster.events.EventRecorder;
+import org.pdtoolkit.cluster.gc.SurplusHold;
 import org.pdtoolkit.cluster.history.History;
 import org.pdtoolkit.cluster.region.RegionPersister;
 import org.pdtoolkit.cluster.replication.ReplicationMode;
@@ -59,6 +60,7 @@ public final class ClusterAssembly {
     private final ClusterTimestamps timestamps;
     private final ReplicationMode replication;
     private final SchedulingPersister persister;
+    private final SurplusHold surplus;
 
     /** Completes when the current or last term has recorded its last event. */
     private volatile CompletableFuture<Void> termEnded = CompletableFuture.completedFuture(null);
@@ -110,6 +112,7 @@ public final class ClusterAssembly {
         replication =
                 new ReplicationMode(cluster, placement, readers.replication(), clock::wallMillis);
         persister = new SchedulingPersister(cluster, stores);
+        surplus = new SurplusHold(placement, cluster);
         placement.setClusterService(cluster);
     }
 
@@ -157,6 +160,8 @@ public final class ClusterAssembly {
         }
         reportFailure(timestamps.save());
         reportFailure(persister.stores());
+        reportFailure(persister.storesHeard());
+        reportFailure(surplus.releaseAfterGcHold());
         reportFailure(persister.persistChanges());
         if (++upkeepRuns % intervals.expirySeconds() == 0) {
             reportFailure(temporary.removeExpired(cluster));

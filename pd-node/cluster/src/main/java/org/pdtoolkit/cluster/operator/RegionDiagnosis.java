@@ -54,6 +54,7 @@ final class RegionDiagnosis {
         // Without a quorum, the checkers would judge a heartbeat from before the failure.
         if (!lacksQuorum) {
             findings.addAll(repair.silentPeers(region));
+            findings.addAll(repair.keptPeers(region));
             if (state.cluster().regions().reported(region)) {
                 findings.addAll(repair.downOnRunningStores(region));
                 runCheckers();

@@ -192,6 +192,21 @@ final class RepairDiagnosis {
         return found;
     }
 
+    /** Returns a finding for each surplus peer that stays because PD may have lost its rule. */
+    List<Finding> keptPeers(Region region) {
+        String text =
+                "the surplus peer on this store is kept during the GC hold, because the restore or forced start may have lost its rule";
+        return Replicas.fit(cluster, region).orphans().stream()
+                .filter(peer -> Replicas.keptAfterRecovery(cluster, region, peer))
+                .map(
+                        peer ->
+                                Finding.of(SOURCE, Cause.REPAIR_DISABLED, text)
+                                        .onStore(peer.storeId())
+                                        .blocks(
+                                                "set lost rules again; 'pdctl gc-state hold' shows the hold's end"))
+                .toList();
+    }
+
     /**
      * Returns a finding for each peer that is down although its store runs. The checkers leave such
      * a peer alone: a broken link between two stores would otherwise move all regions that they

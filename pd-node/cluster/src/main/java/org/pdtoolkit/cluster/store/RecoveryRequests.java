@@ -1,6 +1,8 @@
 package org.pdtoolkit.cluster.store;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.apache.logging.log4j.LogManager;
@@ -54,7 +56,13 @@ public final class RecoveryRequests {
     private Change<Void> decided(Scheduling state, Request request) {
         translateRefusal(() -> state.recovery().check(request));
         Change.Writes writes = new Change.Writes();
-        for (long id : request.lostStores()) {
+        Set<Long> failed = new LinkedHashSet<>(request.lostStores());
+        if (request.autoDetect()) {
+            stores.all().stream()
+                    .filter(Store::getPhysicallyDestroyed)
+                    .forEach(store -> failed.add(store.getId()));
+        }
+        for (long id : failed) {
             // An unregistered store gets a record too, so that it cannot register later.
             Store known = stores.stored(id);
             Store gone =
@@ -63,6 +71,8 @@ public final class RecoveryRequests {
                             .setNodeState(NodeState.Removed)
                             .build();
             writes.put(KeyPath.storePath(id), Bytes.wrap(gone.toByteArray()));
+            // The store no longer counts as drained, even if its removal had begun.
+            LimitsBeforeRemoval.delete(cluster.records(), id, writes);
         }
         return writes.then(
                 then -> {
@@ -96,6 +106,7 @@ public final class RecoveryRequests {
                 case RUNNING -> new ApiException(RequestErrors.RECOVERY_RUNNING);
                 case NOT_RUNNING -> new ApiException(RequestErrors.RECOVERY_NOT_RUNNING);
                 case NO_STORE -> new ApiException(RequestErrors.RECOVERY_NO_STORE);
+                case NO_SURVIVOR -> new ApiException(RequestErrors.RECOVERY_NO_SURVIVOR);
                 case STORE_UNKNOWN -> new ApiException(RequestErrors.RECOVERY_STORE_UNKNOWN, store);
                 case STORE_CONNECTED ->
                         new ApiException(RequestErrors.RECOVERY_STORE_CONNECTED, store);

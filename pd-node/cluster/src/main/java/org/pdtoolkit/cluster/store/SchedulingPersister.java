@@ -1,5 +1,6 @@
 package org.pdtoolkit.cluster.store;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,12 +51,29 @@ public final class SchedulingPersister {
      * {@link StoreLifecycle#TICK_MILLIS}.
      */
     public CompletableFuture<Void> stores() {
-        return cluster.change(this::stores);
+        return cluster.change(this::stores)
+                .thenCompose(expired -> cluster.change(state -> forget(expired)));
     }
 
-    private Change<Void> stores(Scheduling state) {
+    /** Deletes tombstones. That creates keys, so a full KV store refuses only this write. */
+    private Change<Void> forget(List<Long> expired) {
+        Change.Writes writes = new Change.Writes();
+        expired.stream()
+                .filter(stores::removed)
+                .forEach(id -> StoreRecords.delete(writes, cluster.records(), stores.stored(id)));
+        return writes.returning(null);
+    }
+
+    /** Persists that the wait for the stores whose records a recovery may have lost is over. */
+    public CompletableFuture<Void> storesHeard() {
+        return cluster.change(state -> RecoveredRecords.markStoresHeard(cluster.records(), state));
+    }
+
+    /** Returns the transitions, with the ids of the expired tombstones as the result. */
+    private Change<List<Long>> stores(Scheduling state) {
+        List<Long> expired = new ArrayList<>();
         if (!state.storeLifecycle().due()) {
-            return Change.none(null);
+            return Change.none(expired);
         }
         List<StoreLifecycle.Due> due =
                 state.storeLifecycle()
@@ -74,14 +92,14 @@ public final class SchedulingPersister {
                     config = config.withStoreLimit(store.getId(), null);
                     config = StoreRegistration.withVersion(config, stores, gone);
                 }
-                case FORGET -> StoreRecords.delete(writes, cluster.records(), store.getId());
+                case FORGET -> expired.add(store.getId());
             }
         }
         StoreRecords.updateDownMarkers(state.cluster(), cluster.records(), writes);
         if (config != before) {
             writes.put(KeyPath.CONFIG, config.encode());
         }
-        return writes.returning(null);
+        return writes.returning(expired);
     }
 
     /**

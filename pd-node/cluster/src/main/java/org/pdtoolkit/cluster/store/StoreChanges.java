@@ -80,8 +80,8 @@ public final class StoreChanges {
     /**
      * Sets a store Offline. Its peers are moved away, and it then becomes Tombstone.
      *
-     * @param destroyed whether the store's data is permanently lost; if true, skips the check that
-     *     enough stores remain
+     * @param destroyed whether the store's data is permanently lost; if true, the store must be
+     *     silent, but enough stores need not remain
      */
     public CompletableFuture<Void> remove(long id, boolean destroyed) {
         // A full KV store takes no new key, and must not prevent the removal.
@@ -107,6 +107,9 @@ public final class StoreChanges {
             return Change.none(null);
         }
         refuseIfGone(store);
+        if (destroyed && !state.cluster().stores().get(id).silent(state.cluster().now())) {
+            throw new ApiException(RequestErrors.STORE_NOT_SILENT, Long.toUnsignedString(id));
+        }
         if (!offline && !destroyed) {
             checkRemainingStores(state, id);
         }
@@ -431,7 +434,9 @@ public final class StoreChanges {
         }
         ConfigDocument config = ConfigDocument.of(cluster.records());
         Change.Writes writes = configWrites(config, config.withStoreLimits(forgotten));
-        forgotten.keySet().forEach(id -> StoreRecords.delete(writes, cluster.records(), id));
+        forgotten
+                .keySet()
+                .forEach(id -> StoreRecords.delete(writes, cluster.records(), stores.stored(id)));
         return writes.then(
                 done -> {
                     if (!left.isEmpty()) {

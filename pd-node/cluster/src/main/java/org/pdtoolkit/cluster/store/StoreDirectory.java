@@ -124,7 +124,7 @@ public final class StoreDirectory {
     public CompletableFuture<Void> requireTiflashRegistered() {
         return cluster.query(state -> state.recovery().unregistered().mayHideTiflash())
                 // The query fails while the leader loads its regions.
-                .exceptionally(loading -> cluster.records().get(KeyPath.RECOVERED) != null)
+                .exceptionally(loading -> !RecoveredRecords.storesHeard(cluster.records()))
                 .thenAccept(
                         hidden -> {
                             if (hidden) {

@@ -52,8 +52,10 @@ public final class StoreRecords implements RecordReader {
     }
 
     /** Adds deletes for a store's record and weights to {@code writes}. */
-    static Change.Writes delete(Change.Writes writes, Records records, long storeId) {
-        RecoveredRecords.markDeleted(records, storeId, writes);
+    static Change.Writes delete(
+            Change.Writes writes, Records records, org.pdtoolkit.wire.metapb.Store tombstone) {
+        long storeId = tombstone.getId();
+        RecoveredRecords.markDeleted(records, tombstone, writes);
         LimitsBeforeRemoval.delete(records, storeId, writes);
         return writes.delete(KeyPath.storePath(storeId))
                 .delete(KeyPath.storeWeightPath(storeId, true))

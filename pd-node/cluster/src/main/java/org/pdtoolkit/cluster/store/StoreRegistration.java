@@ -91,7 +91,9 @@ public final class StoreRegistration {
     }
 
     private Change<Void> decide(Store store) {
-        if (store != null && stores.removed(store.getId())) {
+        if (store != null
+                && (stores.removed(store.getId())
+                        || RecoveredRecords.wasGivenUp(cluster.records(), store.getId()))) {
             throw new ApiException(ClusterErrors.STORE_REMOVED);
         }
         ConfigDocument config = ConfigDocument.of(cluster.records());

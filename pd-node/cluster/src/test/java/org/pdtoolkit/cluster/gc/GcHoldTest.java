@@ -180,6 +180,25 @@ class GcHoldTest {
         assertFalse(holds.release(false).join());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void surplusPeersStayUntilTheHoldEnds(boolean released) {
+        Bytes record = new Recovery(Recovery.Cause.RESTORE, 1, NOW, LEAD, 0, 500, 0).encode();
+        kv.with(MemoryKv.ROOT + KeyPath.RECOVERED, record.toUtf8());
+        cluster.with(KeyPath.RECOVERED, record);
+        SurplusHold surplus = new SurplusHold(kv, cluster);
+        surplus.releaseAfterGcHold().join();
+        assertEquals(500, cluster.scheduling.cluster().keepSurplusBelow());
+
+        if (released) {
+            holds.release(true).join();
+        } else {
+            collect(SHARED, END);
+        }
+        surplus.releaseAfterGcHold().join();
+        assertEquals(0, cluster.scheduling.cluster().keepSurplusBelow());
+    }
+
     @Test
     void aReleaseInTheBackupDoesNotEndTheNextHold() {
         recover(NOW);

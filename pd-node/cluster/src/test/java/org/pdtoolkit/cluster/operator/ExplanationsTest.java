@@ -448,6 +448,29 @@ class ExplanationsTest {
         assertTrue(patrolRepairs(), "silent for max-store-down-time");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 1 2 3 4", "true, 1 2 3 4L", "false, 1 2 3 4"})
+    void aSurplusPeerFromBeforeARecoveryStaysDuringTheHold(boolean rules, String peers) {
+        set(Setting.ENABLE_PLACEMENT_RULES, rules);
+        region(100, peers);
+        cluster.keepSurplusBelow(1L << 50);
+        assertFalse(patrolRepairs());
+        assertTrue(regionText().contains("kept during the GC hold"), regionText());
+
+        cluster.keepSurplusBelow(0);
+        assertTrue(patrolRepairs());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1 2 3 4", "true, 1 2 3 4L", "false, 1 2 3 4"})
+    void theHoldDoesNotDelayADrain(boolean rules, String peers) {
+        set(Setting.ENABLE_PLACEMENT_RULES, rules);
+        region(100, peers);
+        cluster.keepSurplusBelow(1L << 50);
+        offline(4);
+        assertTrue(patrolRepairs(), regionText());
+    }
+
     private void forget(long... ids) {
         state.recovery().unregistered().mayHaveLostRecords(true);
         Arrays.stream(ids).forEach(state.recovery().unregistered()::onHeartbeat);

@@ -16,6 +16,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.wire.metapb.Store;
 
@@ -83,6 +84,68 @@ class LostRecordsTest {
         assertTrue(stores.requireTiflashRegistered().isCompletedExceptionally());
     }
 
+    private static boolean listsStores(ScriptedScheduling leader) {
+        new SchedulingPersister(leader, new StoreDirectory(leader)).storesHeard().join();
+        return !new StoreDirectory(leader).requireTiflashRegistered().isCompletedExceptionally();
+    }
+
+    private ScriptedScheduling nextLeader() {
+        ScriptedScheduling next = new ScriptedScheduling(new RecoveredRecords());
+        cluster.records().under(KeyPath.RECOVERY).forEach(next::with);
+        return next;
+    }
+
+    @Test
+    void onlyALostRecordKeepsTheListFromTiflash() {
+        stores.onUnregisteredHeartbeat(LOST);
+        assertTrue(listsStores(cluster), "no recovery");
+
+        StoreRecords.delete(
+                        new Change.Writes(),
+                        cluster.records(),
+                        Store.newBuilder().setId(LOST).build())
+                .returning(null)
+                .writes()
+                .forEach((path, value) -> value.ifPresent(mark -> cluster.with(path, mark)));
+        recover();
+        stores.onUnregisteredHeartbeat(FIRST_NEW_ID);
+        assertTrue(listsStores(cluster), "one store was deleted, and the other has a later id");
+    }
+
+    @Test
+    void theWaitForUnknownStoresEndsUntilTheNextRecovery() {
+        recover();
+        stores.onUnregisteredHeartbeat(LOST);
+        assertFalse(listsStores(cluster));
+        assertFalse(listsStores(nextLeader()));
+
+        state.now(state.now() + 31 * 60_000);
+        assertTrue(listsStores(cluster), "the store is down, and has no peers");
+        stores.onUnregisteredHeartbeat(LOST);
+        assertTrue(listsStores(cluster));
+        assertTrue(listsStores(nextLeader()));
+
+        cluster.with(
+                KeyPath.RECOVERED,
+                new Recovery(Recovery.Cause.FORCED, 2, 0, 0, 10, FIRST_NEW_ID, 0).encode());
+        assertFalse(listsStores(nextLeader()));
+    }
+
+    @Test
+    void aLearnerOnALostStoreKeepsTheListUntilTheStoreRegisters() {
+        register(1);
+        recover();
+        assertTrue(listsStores(cluster));
+
+        Peer leader = Peer.voter(20, 1);
+        Peer learner = Peer.voter(21, LOST).as(PeerRole.LEARNER);
+        cluster.submitHeartbeat(
+                Region.builder(2).peers(List.of(leader, learner)).leader(leader).build());
+        assertFalse(listsStores(cluster));
+        register(LOST);
+        assertTrue(listsStores(cluster));
+    }
+
     @Test
     void aStoreWithAnUnreadableRecordMayExist() {
         cluster.with(KeyPath.storePath(3), Bytes.utf8("?"));
@@ -96,7 +159,10 @@ class LostRecordsTest {
         recover();
         cluster.change(
                         unused ->
-                                StoreRecords.delete(new Change.Writes(), cluster.records(), LOST)
+                                StoreRecords.delete(
+                                                new Change.Writes(),
+                                                cluster.records(),
+                                                stores.get(LOST))
                                         .returning(null))
                 .join();
         stores.onUnregisteredHeartbeat(LOST);

@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigRecords;
@@ -33,6 +35,10 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.replication.DrAvailability;
 import org.pdtoolkit.schedule.replication.DrZones;
+import org.pdtoolkit.wire.ApiException;
+import org.pdtoolkit.wire.ClusterErrors;
+import org.pdtoolkit.wire.ErrorRow;
+import org.pdtoolkit.wire.RequestErrors;
 import org.pdtoolkit.wire.metapb.NodeState;
 import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
@@ -127,9 +133,120 @@ class NewLeaderEvidenceTest {
                 .start(new UnsafeRecovery.Request(Set.of(id), false, 600_000, 0, false));
     }
 
+    private static ErrorRow refusal(CompletableFuture<?> call) {
+        return ((ApiException) assertThrows(CompletionException.class, call::join).getCause())
+                .row();
+    }
+
+    private void waitForSilence() {
+        state.now(state.now() + 21_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyASilentStoreCanBeDeclaredDestroyed(boolean offline) {
+        if (offline) {
+            delete(4, false);
+        }
+        assertEquals(RequestErrors.STORE_NOT_SILENT, refusal(changes.remove(4, true)));
+        waitForSilence();
+        heartbeat(4, 4, false);
+        assertEquals(RequestErrors.STORE_NOT_SILENT, refusal(changes.remove(4, true)));
+        assertFalse(stores.get(4).getPhysicallyDestroyed());
+
+        waitForSilence();
+        delete(4, true);
+        assertTrue(stores.get(4).getPhysicallyDestroyed());
+    }
+
+    @Test
+    void aRecoveryGivesUpADestroyedStoreOnlyWhileItIsSilent() {
+        waitForSilence();
+        delete(4, true);
+        heartbeat(4, 4, false);
+        assertEquals(RequestErrors.RECOVERY_STORE_CONNECTED, refusal(recoverWithout(3)));
+
+        waitForSilence();
+        new RecoveryRequests(cluster, stores, () -> 1)
+                .start(new UnsafeRecovery.Request(Set.of(), true, 600_000, 0, false))
+                .join();
+        assertTrue(stores.removed(4));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"failed", "tiflash", "tiflash_compute", "Offline", "Tombstone"})
+    void aRecoveryNeedsATikvStoreThatRemainsUp(String fourth) {
+        switch (fourth) {
+            case "failed" -> {}
+            case "Offline", "Tombstone" -> load(store(4).setState(StoreState.valueOf(fourth)));
+            default ->
+                    load(
+                            store(4).addLabels(
+                                            StoreLabel.newBuilder()
+                                                    .setKey("engine")
+                                                    .setValue(fourth)));
+        }
+        waitForSilence();
+        Set<Long> lost = fourth.equals("failed") ? Set.of(1L, 2L, 3L, 4L) : Set.of(1L, 2L, 3L);
+        RecoveryRequests recovery = new RecoveryRequests(cluster, stores, () -> 1);
+        UnsafeRecovery.Request named = new UnsafeRecovery.Request(lost, false, 600_000, 0, false);
+        assertEquals(RequestErrors.RECOVERY_NO_SURVIVOR, refusal(recovery.start(named)));
+        assertFalse(stores.removed(1));
+
+        lost.stream().filter(id -> !stores.removed(id)).forEach(id -> delete(id, true));
+        UnsafeRecovery.Request detect =
+                new UnsafeRecovery.Request(Set.of(), true, 600_000, 0, false);
+        assertEquals(RequestErrors.RECOVERY_NO_SURVIVOR, refusal(recovery.start(detect)));
+
+        load(store(5));
+        recovery.start(named).join();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "recovery, true",
+        "recovery, false",
+        "force, true",
+        "force, false",
+        "drain and recovery, true",
+        "drain, true",
+        "drain, false"
+    })
+    void onlyADrainedStoreReturnsAfterItsTombstoneIsDeleted(String removal, boolean byHand) {
+        waitForSilence();
+        if (!removal.equals("recovery")) {
+            delete(4, removal.equals("force"));
+        }
+        if (removal.endsWith("recovery")) {
+            recoverWithout(4).join();
+            cluster.scheduling.recovery().abort();
+            state.now(state.now() + 600_000);
+            cluster.scheduling.recovery().show();
+        }
+        report(0, 100, 1, 2, 3);
+        checkStores(1);
+        if (byHand) {
+            changes.removeTombstones().join();
+        } else {
+            state.now(state.now() + 31L * 24 * 3_600_000);
+            checkStores(2);
+        }
+        assertFalse(stores.contains(4));
+
+        StoreRegistration registration = new StoreRegistration(cluster, stores);
+        if (removal.equals("drain")) {
+            registration.register(store(4).build()).join();
+        } else {
+            assertEquals(
+                    ClusterErrors.STORE_REMOVED, refusal(registration.register(store(4).build())));
+            registration.register(store(4).setId(5).build()).join();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aStoreStaysOfflineWhileItsHeartbeatCountsRegions(boolean destroyed) {
+        waitForSilence();
         delete(4, destroyed);
         for (int reported : new int[] {96, 100}) {
             report(0, reported, 1, 2, 3);
@@ -159,9 +276,11 @@ class NewLeaderEvidenceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDeadStoreWaitsUntilEveryKeyWasReportedInThisTerm(boolean destroyed) {
-        delete(4, destroyed);
+        delete(4, false);
         checkStores(1);
         assertHeld(DrainCheck.Result.NOT_HEARD_YET);
+        waitForSilence();
+        delete(4, destroyed);
         checkStores(60);
         assertHeld(DrainCheck.Result.CACHE_INCOMPLETE);
         report(0, 99, 1, 2, 3);

@@ -103,7 +103,9 @@ final class Services {
                         this::leaderId,
                         () -> served != null && fence.holds(served));
         cluster = new ClusterBootstrap(kv, time, keys, events, scheduling, this::resign);
-        ids = new IdAllocator(kv, keys.allocId(), idPool, events, this::resign);
+        ids =
+                new IdAllocator(
+                        kv, keys.allocId(), idPool, floor::downtimeMillis, events, this::resign);
         records = new MemberRecords(kv, time, keys, consensus.memberId(), config, events);
         List<LeaderService> duties = new ArrayList<>(List.of(allocators.global, cluster, ids));
         duties.addAll(others);

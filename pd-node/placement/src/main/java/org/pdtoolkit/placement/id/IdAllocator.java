@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Compare;
 import org.pdtoolkit.kv.KeyValue;
@@ -17,6 +18,7 @@ import org.pdtoolkit.placement.EventSink;
 import org.pdtoolkit.placement.PlacementError;
 import org.pdtoolkit.placement.PlacementEvent;
 import org.pdtoolkit.placement.PlacementException;
+import org.pdtoolkit.placement.RecoveryPlan;
 import org.pdtoolkit.placement.StepDownReason;
 import org.pdtoolkit.placement.election.LeaderService;
 import org.pdtoolkit.placement.election.LeaderTerm;
@@ -31,6 +33,10 @@ import org.pdtoolkit.placement.election.OwnerThreadKv;
  * are contiguous, so a batch may span them. When {@link IdPool} observes an id beyond the window,
  * the window is moved past that id immediately, so that the next leader starts above it too.
  *
+ * <p>A data directory that was put back from an older copy looks like one that was not in use since
+ * that copy. After a long time without a leader, the next leader therefore skips the ids that the
+ * cluster could have used in that time.
+ *
  * <p>Not thread-safe; use only on the "cluster" thread.
  */
 public final class IdAllocator implements LeaderService {
@@ -40,6 +46,9 @@ public final class IdAllocator implements LeaderService {
     /** Maximum number of requests that may wait for more ids to be reserved. */
     static final int WAITING_MAX = 10_000;
 
+    /** The longest time without a leader after which no ids are skipped. */
+    static final long RESTART_MILLIS_MAX = 30_000;
+
     private static final int TRIES_MAX = 3;
 
     private final OwnerThreadKv kv;
@@ -48,6 +57,8 @@ public final class IdAllocator implements LeaderService {
     private final EventSink events;
     private final BiConsumer<LeaderTerm, StepDownReason> resign;
     private final Deque<Request> waiting = new ArrayDeque<>();
+
+    private final LongSupplier downtimeMillis;
 
     private LeaderTerm term;
 
@@ -71,6 +82,7 @@ public final class IdAllocator implements LeaderService {
     private record Request(long count, CompletableFuture<Long> answer) {}
 
     /**
+     * @param downtimeMillis supplies the time since a leader last served, during a campaign
      * @param resign callback that steps down when a conditional write finds that the leader has
      *     changed
      */
@@ -78,9 +90,11 @@ public final class IdAllocator implements LeaderService {
             OwnerThreadKv kv,
             Bytes key,
             IdPool pool,
+            LongSupplier downtimeMillis,
             EventSink events,
             BiConsumer<LeaderTerm, StepDownReason> resign) {
         this.pool = pool;
+        this.downtimeMillis = downtimeMillis;
         this.kv = kv;
         this.key = key;
         this.events = events;
@@ -103,7 +117,9 @@ public final class IdAllocator implements LeaderService {
             return null;
         }
         long before = stored == null ? 0 : stored.value().toLong();
-        long end = before + WINDOW;
+        long downtime = downtimeMillis.getAsLong();
+        long skipped = downtime > RESTART_MILLIS_MAX ? downtime * RecoveryPlan.VALUES_PER_MILLI : 0;
+        long end = before + skipped + WINDOW;
         return Long.compareUnsigned(end, before) > 0 ? Bytes.ofLong(end) : null;
     }
 

@@ -218,7 +218,12 @@ public final class KeyPath {
     /** Path of a copy of {@link #RECOVERED}, written when an administrator ends its GC hold. */
     public static final String GC_HOLD_RELEASED = "recovery/gc_hold_released";
 
-    /** Path prefix of the stores from before a recovery whose tombstones were deleted after it. */
+    /**
+     * Path of a copy of {@link #RECOVERED}, written once a leader has waited for unknown stores.
+     */
+    public static final String STORES_HEARD = "recovery/stores_heard";
+
+    /** Path prefix of the stores whose tombstones were deleted; see {@code RecoveredRecords}. */
     public static final String DELETED_STORES = "recovery/deleted_store/";
 
     /** Path prefix of the stores that are down. The value is the stored last heartbeat. */

@@ -87,6 +87,17 @@ public final class TimestampFloor {
         return floor;
     }
 
+    /** Returns how far the clock is past the persisted upper bound, or 0 if there is none. */
+    public long downtimeMillis() {
+        KeyValue saved = store.get(keys.timestamp());
+        if (saved == null || saved.value().size() != Long.BYTES || saved.value().toLong() <= 0) {
+            return 0;
+        }
+        long wall = SlewedClock.wallNanos(time.wallMillis());
+        return Math.max(0, Math.min(wall, clusterNanos(wall)) - saved.value().toLong())
+                / NANOS_PER_MILLI;
+    }
+
     private long withoutBound(long wall) {
         long floor = estimateLostBound(wall);
         long stored = Math.max(Collections.max(clusterWideNanos().values()), keyspaceNanos());

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyValue;
 import org.pdtoolkit.kv.Op;
@@ -82,6 +84,24 @@ class RecoveryStepTest {
             restartAll(cluster);
             assertEquals(record, cluster.store.get(RECOVERED), "the step is not repeated");
         }
+    }
+
+    /** No member can tell an older copy of its data from a long downtime. */
+    @ParameterizedTest
+    @CsvSource({"0, false", "20000, false", "40000, true", "86400000, true"})
+    void aLongDowntimeSkipsTheIdsThatALostHistoryCouldHaveUsed(long millis, boolean skips) {
+        SimCluster cluster = new SimCluster(1, 1);
+        cluster.store.apply(Op.Put.of(KeyPath.CLUSTER_ID, Bytes.ofLong(7)));
+        cluster.store.apply(Op.Put.of(KEYS.allocId(), Bytes.ofLong(1_000)));
+        Bytes limit = Bytes.ofLong((cluster.node(1).wall() - millis) * World.MILLI);
+        cluster.store.apply(Op.Put.of(KEYS.timestamp(), limit));
+        restartAll(cluster);
+
+        CompletableFuture<Long> id = cluster.servingNode().orElseThrow().driver().allocateIds(1);
+        cluster.await(id::isDone);
+        assertTrue(
+                skips ? id.join() > millis * RecoveryPlan.VALUES_PER_MILLI : id.join() == 1_001,
+                id.join().toString());
     }
 
     @Test

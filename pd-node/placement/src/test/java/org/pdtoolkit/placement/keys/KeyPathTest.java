@@ -60,6 +60,7 @@ class KeyPathTest {
             RECOVERY_PENDING recovery/pending
             GC_HOLD_RELEASED recovery/gc_hold_released
             DELETED_STORES recovery/deleted_store/
+            STORES_HEARD recovery/stores_heard
             DOWN_STORES store_down/
             NAMED_PRIORITIES leader_priority_by_name/
             LIMITS_BEFORE_REMOVAL store_limit_before_removal/

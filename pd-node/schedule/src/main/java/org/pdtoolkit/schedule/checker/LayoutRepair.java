@@ -195,7 +195,9 @@ final class LayoutRepair {
         boolean needless = now.violations().roles() == 0 && live.wanted() == 0;
         Store store = cluster.stores().get(peer.storeId());
         boolean leaving = store != null && !store.up() && live.missingVoters() == 0;
-        return surplus(peer) > 0 && (needless || leaving)
+        return surplus(peer) > 0
+                        && (needless || leaving)
+                        && !Replicas.keptAfterRecovery(cluster, region, peer)
                 ? builder("remove-orphan-peer").remove(peer.storeId()).build()
                 : null;
     }

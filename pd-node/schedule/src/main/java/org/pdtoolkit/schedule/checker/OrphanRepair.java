@@ -64,7 +64,7 @@ final class OrphanRepair {
             // removes the orphan and later copies the same data to another store.
             Peer leaving = firstLeaving();
             Operator operator = leaving == null ? null : replaceWithOrphan(leaving);
-            return operator == null ? remove("remove-orphan-peer", orphans.get(0)) : operator;
+            return operator == null ? removeFirst() : operator;
         }
         boolean replaceable =
                 unhealthyPeer != null
@@ -84,6 +84,15 @@ final class OrphanRepair {
             }
         }
         return operator;
+    }
+
+    private Operator removeFirst() {
+        for (Peer orphan : orphans) {
+            if (!Replicas.keptAfterRecovery(cluster, region, orphan)) {
+                return remove("remove-orphan-peer", orphan);
+            }
+        }
+        return null;
     }
 
     /**
@@ -201,7 +210,9 @@ final class OrphanRepair {
             if (unhealthy(orphan)) {
                 return remove("remove-unhealthy-orphan-peer", orphan);
             }
-            if (oneIsHealthy && fit.surplus() > 0) {
+            if (oneIsHealthy
+                    && fit.surplus() > 0
+                    && !Replicas.keptAfterRecovery(cluster, region, orphan)) {
                 Peer lost = orphans.stream().filter(this::disconnected).findFirst().orElse(null);
                 return remove("remove-orphan-peer", lost == null ? orphan : lost);
             }

@@ -194,7 +194,9 @@ final class ReplicaChecker {
                 waiting.recheckSoon(region.id());
                 return null;
             }
-            return remove("remove-extra-replica", store);
+            return Replicas.keptAfterRecovery(cluster, region, region.peerOn(store.id()))
+                    ? null
+                    : remove("remove-extra-replica", store);
         }
 
         private Operator improve() {

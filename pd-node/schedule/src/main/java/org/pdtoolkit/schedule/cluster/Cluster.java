@@ -41,6 +41,7 @@ public final class Cluster {
     private RegionSizes regionSizes = RegionSizes.DEFAULT;
     private List<KeySpan> reserved = List.of();
     private SiteReplication replication = SiteReplication.MAJORITY;
+    private long keepSurplusBelow;
     private LongUnaryOperator unregisteredSilence = storeId -> Long.MAX_VALUE;
     private boolean recovering;
     private boolean provisional;
@@ -98,6 +99,16 @@ public final class Cluster {
     /** Sets the source of the time for which a store without a record has been silent. */
     public void unregisteredSilence(LongUnaryOperator millisOfStore) {
         unregisteredSilence = millisOfStore;
+    }
+
+    /** Sets the unsigned peer id below which {@link Replicas#keptAfterRecovery} applies. */
+    public void keepSurplusBelow(long peerId) {
+        keepSurplusBelow = peerId;
+    }
+
+    /** Returns 0 unless surplus peers are being kept. */
+    public long keepSurplusBelow() {
+        return keepSurplusBelow;
     }
 
     /** Returns the rate limits of the stores. */

@@ -80,6 +80,18 @@ public final class Replicas {
     }
 
     /**
+     * Returns whether a peer must stay although no rule needs it: the peer is healthy and older
+     * than a recent restore or forced start, which may have lost its rule.
+     */
+    public static boolean keptAfterRecovery(Cluster cluster, Region region, Peer peer) {
+        if (Long.compareUnsigned(peer.id(), cluster.keepSurplusBelow()) >= 0) {
+            return false;
+        }
+        Store store = cluster.stores().get(peer.storeId());
+        return store != null && store.up() && region.down(peer.id()) == null;
+    }
+
+    /**
      * Returns whether a rule needs another peer. The labels of an unregistered store are unknown,
      * so a peer that {@link #awaitsRegistration} fills one gap in any rule for its role.
      */

@@ -16,8 +16,8 @@ import org.pdtoolkit.schedule.store.Store;
  */
 record RecoveryEvidence(Cluster cluster, UnregisteredStores unregistered) {
     /**
-     * Checks that the stores declared as failed are silent, and that they include all unregistered
-     * stores.
+     * Checks that the stores declared as failed are silent, that they include all unregistered
+     * stores, and that a TiKV store remains to hold the regions.
      *
      * @throws RecoveryRefused otherwise
      */
@@ -31,16 +31,27 @@ record RecoveryEvidence(Cluster cluster, UnregisteredStores unregistered) {
             (lost.contains(store.id()) ? declared : others).add(store.id());
         }
         for (long id : lost) {
-            Store store = cluster.stores().get(id);
-            if (store == null && !declared.contains(id)) {
+            if (cluster.stores().get(id) == null && !declared.contains(id)) {
                 throw new RecoveryRefused(Problem.STORE_UNKNOWN, id);
             }
-            if (store != null && !store.removed() && !store.silent(cluster.now())) {
-                throw new RecoveryRefused(Problem.STORE_CONNECTED, id);
+        }
+        for (Store store : cluster.stores().all()) {
+            // The recovery does not ask a store that was declared destroyed for its data.
+            boolean givenUp = lost.contains(store.id()) || store.info().physicallyDestroyed();
+            if (givenUp && !store.removed() && !store.silent(cluster.now())) {
+                throw new RecoveryRefused(Problem.STORE_CONNECTED, store.id());
             }
         }
         if (!others.isEmpty()) {
             throw new RecoveryRefused(Problem.STORES_UNREGISTERED, others);
+        }
+        if (cluster.stores().all().stream()
+                .noneMatch(
+                        store ->
+                                store.up()
+                                        && !store.info().tiflash()
+                                        && !lost.contains(store.id()))) {
+            throw new RecoveryRefused(Problem.NO_SURVIVOR, 0);
         }
     }
 

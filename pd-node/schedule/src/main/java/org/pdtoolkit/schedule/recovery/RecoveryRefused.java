@@ -18,7 +18,9 @@ public final class RecoveryRefused extends RuntimeException {
          */
         STORE_CONNECTED,
         /** Stores without a record exist, and were not declared failed. */
-        STORES_UNREGISTERED
+        STORES_UNREGISTERED,
+        /** No TiKV store would remain Up. */
+        NO_SURVIVOR
     }
 
     private final Problem problem;

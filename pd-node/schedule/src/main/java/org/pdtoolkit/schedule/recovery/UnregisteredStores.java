@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -49,6 +50,7 @@ public final class UnregisteredStores {
     private final Map<Long, String> sources = new HashMap<>();
     private LongPredicate removed = storeId -> false;
     private boolean recordsLost;
+    private boolean storesHeard;
 
     UnregisteredStores(Cluster cluster) {
         this.cluster = cluster;
@@ -58,6 +60,11 @@ public final class UnregisteredStores {
     /** Sets whether PD was ever restored from a backup or forced to a new cluster. */
     public void mayHaveLostRecords(boolean lost) {
         recordsLost = lost;
+    }
+
+    /** Sets whether a leader since the last recovery has found no TiFlash store missing. */
+    public void storesHeard(boolean heard) {
+        storesHeard = heard;
     }
 
     boolean mayHaveLostRecords() {
@@ -130,14 +137,21 @@ public final class UnregisteredStores {
         return !recordsLost || cluster.now() - electedAt > Store.DISCONNECTED_MILLIS;
     }
 
-    /** Returns whether a TiFlash store may be unregistered. A store that has voters is none. */
+    /**
+     * Returns whether a recovery may have lost the record of a TiFlash store. After {@link
+     * #storesHeard}, only a learner on such a store counts as evidence.
+     */
     public boolean mayHideTiflash() {
-        return !settled()
-                || ids().stream()
-                        .map(cluster.regions()::onStore)
-                        .anyMatch(
-                                store ->
-                                        store.count(Part.LEADER) + store.count(Part.FOLLOWER) == 0);
+        return recordsLost
+                && (!(storesHeard || settled()) || ids().stream().anyMatch(this::mayBeTiflash));
+    }
+
+    private boolean mayBeTiflash(long storeId) {
+        StoreRegions peers = cluster.regions().onStore(storeId);
+        if (removed.test(storeId) || peers.count(Part.LEADER) + peers.count(Part.FOLLOWER) > 0) {
+            return false;
+        }
+        return peers.count() > 0 || (!storesHeard && cluster.assess(storeId).millisUntilDown() > 0);
     }
 
     /** Returns the stores in ascending order of id. */
