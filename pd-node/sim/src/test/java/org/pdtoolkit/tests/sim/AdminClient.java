@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.operator.OperatorRequests;
 import org.pdtoolkit.cluster.operator.SchedulerOptions;
@@ -15,14 +16,18 @@ import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.cluster.settings.ReplicatedConfig;
 import org.pdtoolkit.cluster.store.RecoveryRequests;
 import org.pdtoolkit.cluster.store.StoreChanges;
+import org.pdtoolkit.cluster.store.StoreRegistration;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.recovery.UnsafeRecovery;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleInput;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.wire.ApiException;
+import org.pdtoolkit.wire.RequestErrors;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 import org.pdtoolkit.wire.metapb.Region;
+import org.pdtoolkit.wire.metapb.Store;
 
 /**
  * A careless administrator, who changes stores, operators, schedulers, rules, settings and
@@ -77,12 +82,14 @@ final class AdminClient extends AuditedClient {
             recover(Set.of(anyStore()));
             return;
         }
-        switch (world.random.nextInt(18)) {
+        switch (world.random.nextInt(20)) {
             case 0 -> deleteAnyStore();
             case 1, 2 -> changeStore(anyStore());
             case 3, 4, 5, 6, 7 -> addOperator();
             case 8 -> changeScheduler(any(SCHEDULERS), anyStore());
             case 9 -> changeRule();
+            case 18 -> giveUpStores();
+            case 19 -> restartRemovedStore();
             case 14, 15 -> allocateIds((int) world.between(1, 2_000), invariants);
             case 10, 11 -> changeSetting();
             case 12, 13 -> changeKeyspace("ks" + world.random.nextInt(4));
@@ -139,6 +146,46 @@ final class AdminClient extends AuditedClient {
         long id = anyStore();
         boolean destroyed = stores.ids(StoreClient::isDestroyed).contains(id);
         request("delete store", request -> storeChanges(request).remove(id, destroyed));
+    }
+
+    /** Declares one store destroyed or all of them failed, whether or not they run. */
+    private void giveUpStores() {
+        if (world.chance(0.5)) {
+            recover(
+                    invariants.state().stores().stream()
+                            .map(Store::getId)
+                            .collect(Collectors.toCollection(TreeSet::new)));
+            return;
+        }
+        long id = anyStore();
+        Runnable refused = invariants.onRecoveryRequest(Set.of(id));
+        request(
+                "delete store with force",
+                request -> storeChanges(request).remove(id, true),
+                (done, failure) -> {
+                    if (failure != null && AuditedRequest.isRefusal(failure)) {
+                        refused.run();
+                    }
+                });
+    }
+
+    /** Deletes the tombstones, and starts a store that unsafe recovery has removed. */
+    void restartRemovedStore() {
+        if (invariants.recoveredStores().isEmpty()) {
+            return;
+        }
+        long id = any(invariants.recoveredStores());
+        Store old =
+                Store.newBuilder().setId(id).setAddress("old-" + id).setVersion("8.5.0").build();
+        request(
+                "remove tombstones",
+                request -> storeChanges(request).removeTombstones(),
+                (done, failure) ->
+                        request(
+                                "restart removed store",
+                                request ->
+                                        new StoreRegistration(request, request.server.stores)
+                                                .register(old)));
     }
 
     private void changeStore(long id) {
@@ -297,6 +344,9 @@ final class AdminClient extends AuditedClient {
 
     /** Requests unsafe recovery from the loss of the destroyed stores that PD lists. */
     void removeDestroyedStores() {
+        invariants.state().stores().stream()
+                .filter(Store::getPhysicallyDestroyed)
+                .forEach(store -> stores.stopForGood(store.getId()));
         Set<Long> lost = new TreeSet<>(stores.ids(StoreClient::isDestroyed));
         if (lost.isEmpty()) {
             return;
@@ -332,13 +382,22 @@ final class AdminClient extends AuditedClient {
     private void recover(Set<Long> failed, boolean autoDetect, boolean sure) {
         UnsafeRecovery.Request wanted =
                 new UnsafeRecovery.Request(failed, autoDetect, RECOVERY_MILLIS, PLAN_MILLIS, sure);
-        Runnable refused = invariants.onRecoveryRequest(failed);
+        Set<Long> declared = new TreeSet<>(failed);
+        if (autoDetect) {
+            declared.addAll(stores.ids(StoreClient::isDestroyed));
+        }
+        Runnable refused = invariants.onRecoveryRequest(declared);
         request(
                 "start recovery",
                 request -> recovery(request).start(wanted),
                 (done, failure) -> {
                     if (failure != null && AuditedRequest.isRefusal(failure)) {
                         refused.run();
+                        if (healed
+                                && failure instanceof ApiException error
+                                && error.row() == RequestErrors.RECOVERY_NO_SURVIVOR) {
+                            stores.add();
+                        }
                         // Showing the progress also ends a recovery that has timed out.
                         request("show recovery", request -> recovery(request).show());
                     }

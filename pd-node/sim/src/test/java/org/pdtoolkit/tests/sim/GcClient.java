@@ -11,6 +11,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.gc.Barrier;
 import org.pdtoolkit.cluster.gc.Blocker;
 import org.pdtoolkit.cluster.gc.GcHolds;
+import org.pdtoolkit.cluster.gc.GcRules;
 import org.pdtoolkit.cluster.gc.GcScope;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.cluster.gc.ServiceSafePoints;
@@ -61,6 +62,9 @@ final class GcClient extends AuditedClient {
         if (world.chance(0.6)) {
             advance(anyKeyspace());
         }
+        if (world.chance(0.05)) {
+            advanceIntoTheFuture(anyKeyspace());
+        }
         if (world.chance(0.004)) {
             setShortBarriers(BURST, members.leaderOr(target).wallMillis() / 1_000 + 5);
         } else if (world.chance(0.7)) {
@@ -92,7 +96,11 @@ final class GcClient extends AuditedClient {
         long target = recent();
         request(
                 "advance txn safe point",
-                request -> safePoints(request).advanceTxnSafePoint(keyspace, target),
+                request ->
+                        safePoints(request)
+                                .advanceTxnSafePoint(
+                                        keyspace,
+                                        Math.min(target, request.server.driver.lastTimestamp())),
                 (advance, failure) -> {
                     if (failure != null) {
                         return;
@@ -106,6 +114,31 @@ final class GcClient extends AuditedClient {
                     request(
                             "advance GC safe point",
                             request -> safePoints(request).advanceGcSafePoint(keyspace, gc));
+                });
+    }
+
+    /** Sends a safe point that is up to a year ahead, as a client with a bug does. */
+    private void advanceIntoTheFuture(long keyspace) {
+        long lead = Timestamps.of(world.logUniform(60_000, 365 * 86_400_000L), 0);
+        int call = world.random.nextInt(3);
+        request(
+                "advance into the future",
+                request -> {
+                    SafePoints api = safePoints(request);
+                    long target = api.now().timestamp() + lead;
+                    CompletableFuture<?> advance =
+                            switch (call) {
+                                case 0 -> api.advanceTxnSafePoint(keyspace, target);
+                                case 1 -> api.raiseGcSafePoint(keyspace, target);
+                                default ->
+                                        new ServiceSafePoints(api)
+                                                .update(
+                                                        keyspace,
+                                                        GcRules.GC_WORKER,
+                                                        target,
+                                                        Barrier.NEVER);
+                            };
+                    return advance.thenApply(done -> target);
                 });
     }
 
@@ -236,12 +269,19 @@ final class GcClient extends AuditedClient {
                 "set barrier",
                 request -> {
                     long before = request.server.wallMillis();
+                    // PD takes clocks that are less than a second apart for equal.
+                    long tso =
+                            Timestamps.physicalMillis(request.server.driver.lastTimestamp())
+                                    - 1_000;
                     return set(safePoints(request), key, ts, ttlSeconds, legacy)
                             .thenApply(
                                     held -> {
                                         long at = Math.min(before, request.server.wallMillis());
                                         return held
-                                                ? new Promise(ts, at + ttlSeconds * 1_000)
+                                                ? new Promise(
+                                                        ts,
+                                                        at + ttlSeconds * 1_000,
+                                                        tso + ttlSeconds * 1_000)
                                                 : null;
                                     });
                 },

@@ -8,6 +8,7 @@ import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.gc.GcScope;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
+import org.pdtoolkit.placement.tso.Timestamps;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
@@ -23,8 +24,9 @@ final class GcInvariants {
      * An acknowledged barrier.
      *
      * @param untilMillis the earliest Unix time at which the barrier may expire
+     * @param untilTsoMillis the same by the timestamps, which ignore jumps of the wall clock
      */
-    record Promise(long ts, long untilMillis) {}
+    record Promise(long ts, long untilMillis, long untilTsoMillis) {}
 
     private final World world;
     private final Map<Key, Promise> promises = new LinkedHashMap<>();
@@ -83,12 +85,17 @@ final class GcInvariants {
         nextExpiryMillis = Math.min(nextExpiryMillis, promise.untilMillis());
     }
 
-    /** Drops the barriers that have expired by the clock of any member. */
-    void expireBarriers(List<Node> nodes) {
+    /** Drops the barriers that have expired by the timestamps and the clock of any member. */
+    void expireBarriers(List<Node> nodes, StoredState state) {
         for (Node node : nodes) {
             long now = node.wallMillis();
             if (now >= nextExpiryMillis) {
-                promises.values().removeIf(promise -> promise.untilMillis() <= now);
+                long bound = state.timestampBoundMillis();
+                promises.values()
+                        .removeIf(
+                                promise ->
+                                        promise.untilMillis() <= now
+                                                && promise.untilTsoMillis() <= bound);
                 nextExpiryMillis =
                         promises.values().stream()
                                 .mapToLong(Promise::untilMillis)
@@ -123,6 +130,12 @@ final class GcInvariants {
                                 + txn
                                 + ", GC "
                                 + gc);
+        world.check(
+                txn == before.txnSafePoint(keyspace)
+                        || Timestamps.physicalMillis(txn)
+                                <= Math.max(
+                                        before.timestampBoundMillis(), now.timestampBoundMillis()),
+                () -> "a safe point is in the future: " + txn + " in keyspace " + keyspace);
         promises.forEach(
                 (key, promise) -> {
                     boolean applies =

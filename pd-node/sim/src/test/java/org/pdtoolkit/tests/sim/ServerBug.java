@@ -27,6 +27,33 @@ enum ServerBug {
                     "store.silent(",
                     "store.disconnected(")),
 
+    /** Unsafe recovery accepts all stores as failed. */
+    RECOVERY_OF_EVERY_STORE(
+            "a recovery has left no store",
+            patch(
+                    "schedule",
+                    "recovery/RecoveryEvidence.java",
+                    "throw new RecoveryRefused(Problem.NO_SURVIVOR, 0);",
+                    "")),
+
+    /** A store that sends heartbeats can be deleted with force. */
+    LIVE_STORE_DESTROYED(
+            "a connected store is declared destroyed",
+            patch(
+                    "cluster",
+                    "store/StoreChanges.java",
+                    "if (destroyed && !state",
+                    "if (false && !state")),
+
+    /** The tombstone is the only trace of a store that unsafe recovery has removed. */
+    FAILED_STORE_RETURNS(
+            "a failed store has returned",
+            patch(
+                    "cluster",
+                    "store/RecoveredRecords.java",
+                    "drained ? DRAINED : FAILED",
+                    "DRAINED")),
+
     /** A restored cluster continues from the backup's id limit, and ignores the ids in use. */
     IDS_REPEAT_AFTER_RESTORE(
             "an id repeats",
@@ -45,6 +72,24 @@ enum ServerBug {
                     "RecoveryPlan.java",
                     "stored.keyspaceId() + skipped,",
                     "stored.keyspaceId(),")),
+
+    /** A safe point has no upper limit. */
+    GC_FUTURE_SAFE_POINT(
+            "a safe point is in the future",
+            patch(
+                    "cluster",
+                    "gc/SafePoints.java",
+                    "GcRules.less(current, target)) {\n            throw",
+                    "false) {\n            throw")),
+
+    /** Barriers expire by the wall clock alone. */
+    GC_BARRIERS_FOLLOW_WALL_CLOCK(
+            "a safe point passed a barrier",
+            patch(
+                    "cluster",
+                    "gc/Barrier.java",
+                    "roundedUpSeconds(now.timestampMillis()) - leadSeconds",
+                    "Long.MAX_VALUE")),
 
     /** Barrier ids are stored as UTF-8, so two ids that are not UTF-8 overwrite each other. */
     GC_BINARY_SERVICE_ID(

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.operator.CommandMessages;
@@ -61,6 +62,9 @@ final class ServerInvariants {
     /** The Tombstone stores, and whether unsafe recovery has given up their data. */
     private final Map<Long, Boolean> tombstones = new TreeMap<>();
 
+    /** The stores that went from Up to Tombstone in an unsafe recovery of this history. */
+    private final Set<Long> recovered = new TreeSet<>();
+
     /** The name and creation time of each keyspace by id, also if a restore has lost it. */
     private final Map<Integer, String> keyspaceIds = new HashMap<>();
 
@@ -85,7 +89,7 @@ final class ServerInvariants {
      * @param current selects the members whose data the stores and clients use
      */
     void afterEvent(List<Node> nodes, Predicate<Node> current) {
-        gc.expireBarriers(nodes);
+        gc.expireBarriers(nodes, state);
         for (Node node : nodes) {
             if (node.isRunning()
                     && (newHistory || node.runtime().machine().revision() > state.revision())
@@ -100,6 +104,7 @@ final class ServerInvariants {
         if (newHistory) {
             newHistory = false;
             removals.forget();
+            recovered.clear();
             state = StoredState.read(node, machine.revision());
             tombstones.keySet().removeIf(id -> !isTombstone(id));
             counterValues.add(state.setting(COUNTER_SETTING));
@@ -111,6 +116,7 @@ final class ServerInvariants {
             long next = Math.max(before.revision() + 1, machine.compactRevision());
             state = StoredState.read(node, next);
             checkStores();
+            checkGivenUp(before);
             removals.check(before, state);
             checkKeyspaces(before);
             checkSettings(before);
@@ -168,7 +174,7 @@ final class ServerInvariants {
     }
 
     private void checkStores() {
-        // A store may register again once its tombstone is deleted.
+        // A drained store may register again once its tombstone is deleted.
         tombstones.keySet().removeIf(id -> state.get(KeyPath.storePath(id)) == null);
         for (Store store : state.stores()) {
             long id = store.getId();
@@ -181,6 +187,34 @@ final class ServerInvariants {
                 checkTombstones();
             }
         }
+    }
+
+    /** Checks the stores that an unsafe recovery or a deletion with force gives up. */
+    private void checkGivenUp(StoredState before) {
+        Map<Long, Store> earlier = new HashMap<>();
+        before.stores().forEach(store -> earlier.put(store.getId(), store));
+        for (Store store : state.stores()) {
+            long id = store.getId();
+            Store old = earlier.get(id);
+            if (old == null) {
+                world.check(!recovered.contains(id), () -> "a failed store has returned: " + id);
+            } else if (old.getState() == StoreState.Up
+                    && store.getState() == StoreState.Tombstone) {
+                recovered.add(id);
+                world.check(
+                        state.stores().stream().anyMatch(any -> any.getState() == StoreState.Up),
+                        () -> "a recovery has left no store");
+            } else if (store.getPhysicallyDestroyed() && !old.getPhysicallyDestroyed()) {
+                world.check(
+                        isSilent(id) || mayGiveUp(id),
+                        () -> "a connected store is declared destroyed: " + id);
+            }
+        }
+    }
+
+    /** Returns the stores that must never register again. */
+    List<Long> recoveredStores() {
+        return List.copyOf(recovered);
     }
 
     void checkTombstones() {

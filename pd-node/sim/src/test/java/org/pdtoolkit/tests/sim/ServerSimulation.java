@@ -155,6 +155,7 @@ class ServerSimulation implements Scenario {
                 "the region cache differs from the stores",
                 this::cacheIsCurrent,
                 stores::reportRegions);
+        admin.restartRemovedStore();
         awaitEndOfHolds();
         awaitResolvedTs();
     }

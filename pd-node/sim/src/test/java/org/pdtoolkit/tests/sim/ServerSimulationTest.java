@@ -29,6 +29,7 @@ class ServerSimulationTest {
                     "region file.reloaded",
                     "gc.safe point advanced",
                     "gc.held by a barrier",
+                    "refused.advance into the future",
                     "ok.set config",
                     "refused.set config",
                     "refused.add operator");
@@ -50,6 +51,8 @@ class ServerSimulationTest {
                     "ok.create keyspace",
                     "refused.create keyspace",
                     "refused.delete store",
+                    "refused.delete store with force",
+                    "refused.restart removed store",
                     "refused.set barrier",
                     "fault.power loss",
                     "node.gave up on a disk error");

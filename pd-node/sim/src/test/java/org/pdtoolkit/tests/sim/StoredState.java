@@ -83,6 +83,14 @@ record StoredState(long revision, SortedMap<Bytes, Bytes> pairs) {
         return messages(KeyPath.KEYSPACE_METAS, KeyspaceMeta.parser());
     }
 
+    /** Returns the Unix time below which all timestamps lie. */
+    long timestampBoundMillis() {
+        Bytes clusterId = pairs.get(KeyPath.CLUSTER_ID);
+        Bytes nanos =
+                clusterId == null ? null : pairs.get(new KeyPath(clusterId.toLong()).timestamp());
+        return nanos == null ? 0 : nanos.toLong() / World.MILLI;
+    }
+
     long txnSafePoint(long keyspace) {
         boolean shared = keyspace == GcScope.NO_KEYSPACE;
         Bytes value = pairs.get(shared ? KeyPath.TXN_SAFE_POINT : KeyPath.txnSafePoint(keyspace));

@@ -81,7 +81,13 @@ final class Stores implements StoreModel.Connections {
         }
     }
 
-    private void add() {
+    /** Stops a store that an administrator has declared destroyed. */
+    void stopForGood(long id) {
+        client(id).destroy();
+    }
+
+    /** Starts an empty store. */
+    void add() {
         StoreClient client =
                 new StoreClient(
                         world, members, model, invariants, clients.size() + 1, heartbeatNanos);
@@ -132,6 +138,10 @@ final class Stores implements StoreModel.Connections {
                 world.at(nanos, "slow store", () -> model.setSlow(victim.id(), false));
             }
             case 8 -> destroy(victim);
+            case 9 -> {
+                world.count("fault.all stores isolated");
+                clients.forEach(client -> client.isolatedUntil = world.now() + nanos);
+            }
             default -> scaleOut();
         }
     }
