@@ -1,6 +1,7 @@
 """Registration, heartbeats, labels, limits and removal of stores."""
 
 import json
+import time
 from urllib.parse import quote
 
 from node import VERSION, until
@@ -29,14 +30,20 @@ class Stores(Area):
 
     def prepare(self):
         super().prepare()
-        self.extra = []
+        self.extra, self.heard, self.destroyed = [], {}, set()
 
     def store_id(self):
         return self.mostly(self.pick(*STORES, *self.extra), 99)
 
+    def destroy(self, s):
+        """Waits first, because pd-node accepts force only for a store that has been silent for 20 s."""
+        until(lambda: self.p.keep_alive() or time.time() > self.heard.get(s, 0) + 22, 30, 0.3)
+        self.http("DELETE", "store/{}?force", s)
+        self.destroyed.add(s)
+
     def clean(self):
         for s in self.extra:
-            self.http("DELETE", "store/{}?force", s)
+            self.destroy(s)
             self.p.stores.pop(s, None)
         super().clean()
         self.http("POST", "config", body={"cluster-version": VERSION})
@@ -70,6 +77,8 @@ class Stores(Area):
 
     def do_put(self):
         s = self.base + 900 + len(self.extra) if self.rarely(0.12) else self.pick(*STORES, *self.extra)
+        if s in self.destroyed and self.p.nodes[0].http("GET", "store/%d" % s)[0] != 200:
+            return  # Only pd-server would take the store back, and the states would differ from then on.
         meta = self.store(s)
         meta.update(
             self.pick(
@@ -103,6 +112,7 @@ class Stores(Area):
         if s in self.p.stores:
             self.p.stores[s] = stats(s, **more)
         self.grpc("StoreHeartbeat", stats=stats(s, **more))
+        self.heard[s] = time.time()
 
     def do_label(self):
         path, store = self.pick("store/{}/label", "store/{}/label?force=true"), self.store_id()
@@ -144,7 +154,10 @@ class Stores(Area):
             return self.http("DELETE", "store/{}", s)
         force = self.pick("", "?force")
         self.p.quiet = True
-        self.http("DELETE", "store/{}" + force, s)
+        if force:
+            self.destroy(s)
+        else:
+            self.http("DELETE", "store/{}", s)
         self.buried(s)
         self.p.quiet = False
         self.p.trace.append("DELETE store/%d%s, and wait for Tombstone" % (s, force))

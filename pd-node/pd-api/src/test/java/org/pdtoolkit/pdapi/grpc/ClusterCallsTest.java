@@ -629,7 +629,7 @@ class ClusterCallsTest {
     }
 
     @Test
-    void tiflashGetsNoStoreListThatOmitsARunningStore() {
+    void tiflashGetsNoStoreListThatMayOmitALostStore() {
         GetAllStoresRequest all = GetAllStoresRequest.newBuilder().setHeader(HEADER).build();
         pd.storeHeartbeat(
                 StoreHeartbeatRequest.newBuilder()
@@ -639,11 +639,7 @@ class ClusterCallsTest {
         ManagedChannel other = CallsPort.tiflashChannel(port);
         try {
             PDGrpc.PDBlockingStub tiflash = PDGrpc.newBlockingStub(other);
-            assertEquals(
-                    Status.Code.UNAVAILABLE,
-                    assertThrows(StatusRuntimeException.class, () -> tiflash.getAllStores(all))
-                            .getStatus()
-                            .getCode());
+            assertEquals(2, tiflash.getAllStores(all).getStoresCount(), "no record was lost");
             cluster.query(
                             state -> {
                                 state.recovery().unregistered().mayHaveLostRecords(true);

@@ -7,7 +7,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.operator.OperatorRequests;
 import org.pdtoolkit.cluster.operator.SchedulerOptions;
@@ -148,13 +147,14 @@ final class AdminClient extends AuditedClient {
         request("delete store", request -> storeChanges(request).remove(id, destroyed));
     }
 
-    /** Declares one store destroyed or all of them failed, whether or not they run. */
+    /** Declares any store destroyed, or all stores failed after a firewall has cut them off. */
     private void giveUpStores() {
-        if (world.chance(0.5)) {
-            recover(
-                    invariants.state().stores().stream()
-                            .map(Store::getId)
-                            .collect(Collectors.toCollection(TreeSet::new)));
+        if (world.chance(0.3)) {
+            stores.isolateAll(30 * World.SECOND);
+            world.at(
+                    22 * World.SECOND,
+                    "firewall",
+                    () -> recover(new TreeSet<>(stores.ids(store -> true))));
             return;
         }
         long id = anyStore();

@@ -138,10 +138,6 @@ final class Stores implements StoreModel.Connections {
                 world.at(nanos, "slow store", () -> model.setSlow(victim.id(), false));
             }
             case 8 -> destroy(victim);
-            case 9 -> {
-                world.count("fault.all stores isolated");
-                clients.forEach(client -> client.isolatedUntil = world.now() + nanos);
-            }
             default -> scaleOut();
         }
     }
@@ -165,6 +161,11 @@ final class Stores implements StoreModel.Connections {
                 client.mutedUntil = until;
             }
         }
+    }
+
+    /** Disconnects all stores from PD for a while. */
+    void isolateAll(long nanos) {
+        clients.forEach(client -> client.isolatedUntil = world.now() + nanos);
     }
 
     /** Disconnects the stores of a zone from PD until {@link #heal}. */

@@ -27,7 +27,8 @@ final class GcHoldCommand {
                                 + " therefore sends the stores an error, and they collect no new"
                                 + " garbage, until GC advances the safe point to"
                                 + " ends_at_safe_point. With TiDB, that takes tidb_gc_life_time"
-                                + " plus up to two GC runs.")
+                                + " plus up to two GC runs. Meanwhile PD keeps surplus replicas, and"
+                                + " refuses new barriers from over 10 minutes before the recovery.")
                 .example("pdctl gc-state hold")
                 .with(release());
     }

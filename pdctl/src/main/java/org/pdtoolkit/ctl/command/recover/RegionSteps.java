@@ -239,7 +239,6 @@ record RegionSteps(
     }
 
     private void afterRecovery(Plan plan, ShellCommands shell) {
-        plan.warn("Never start a removed store with its old data.");
         plan.step(
                 State.OPTIONAL,
                 "The recovered regions may lack their last writes. List the affected"
