@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.operator.OperatorRequests;
 import org.pdtoolkit.cluster.operator.SchedulerOptions;
@@ -87,7 +88,7 @@ final class AdminClient extends AuditedClient {
             case 3, 4, 5, 6, 7 -> addOperator();
             case 8 -> changeScheduler(any(SCHEDULERS), anyStore());
             case 9 -> changeRule();
-            case 18 -> giveUpStores();
+            case 18 -> destroyAnyStore();
             case 19 -> restartRemovedStore();
             case 14, 15 -> allocateIds((int) world.between(1, 2_000), invariants);
             case 10, 11 -> changeSetting();
@@ -147,16 +148,13 @@ final class AdminClient extends AuditedClient {
         request("delete store", request -> storeChanges(request).remove(id, destroyed));
     }
 
-    /** Declares any store destroyed, or all stores failed after a firewall has cut them off. */
-    private void giveUpStores() {
-        if (world.chance(0.3)) {
-            stores.isolateAll(30 * World.SECOND);
-            world.at(
-                    22 * World.SECOND,
-                    "firewall",
-                    () -> recover(new TreeSet<>(stores.ids(store -> true))));
-            return;
-        }
+    /** Declares all stores failed. */
+    void recoverWithoutAnyStore() {
+        recover(invariants.state().stores().stream().map(Store::getId).collect(Collectors.toSet()));
+    }
+
+    /** Deletes a store with force, whether or not it runs. */
+    private void destroyAnyStore() {
         long id = anyStore();
         Runnable refused = invariants.onRecoveryRequest(Set.of(id));
         request(

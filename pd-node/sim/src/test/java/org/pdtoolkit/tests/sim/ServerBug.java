@@ -122,7 +122,12 @@ enum ServerBug {
                     "cluster",
                     "store/ClusterTimestamps.java",
                     "return !lost.isEmpty()",
-                    "return !unregistered.list().isEmpty() || !lost.isEmpty()")),
+                    "return !unregistered.list().isEmpty() || !lost.isEmpty()"),
+            patch(
+                    "cluster",
+                    "store/StoreDirectory.java",
+                    "RecoveredRecords.wasDeleted(cluster.records(), id)",
+                    "false")),
 
     /** A full disk ends the writing of regions until the next restart. */
     REGION_FILE_AFTER_FULL_DISK(

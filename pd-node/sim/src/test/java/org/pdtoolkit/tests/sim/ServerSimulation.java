@@ -95,6 +95,12 @@ class ServerSimulation implements Scenario {
         }
         heal();
         checkRegionFiles();
+        if (world.chance(0.3)) {
+            // The stores are cut off by now, as by a firewall.
+            world.runFor(22 * World.SECOND);
+            admin.recoverWithoutAnyStore();
+            world.runFor(World.SECOND);
+        }
     }
 
     private void trouble(long seconds) {

@@ -163,11 +163,6 @@ final class Stores implements StoreModel.Connections {
         }
     }
 
-    /** Disconnects all stores from PD for a while. */
-    void isolateAll(long nanos) {
-        clients.forEach(client -> client.isolatedUntil = world.now() + nanos);
-    }
-
     /** Disconnects the stores of a zone from PD until {@link #heal}. */
     void isolateZone(String zone) {
         for (StoreClient client : clients) {
