@@ -96,13 +96,16 @@ public enum DataErrors implements ErrorRow {
     SAFE_POINT_IN_FUTURE(
             "PD-1717",
             refused(""),
-            "safe point %s is above the current timestamp %s, so GC would remove versions that transactions still read",
+            "safe point %s is above the current timestamp %s, so GC would remove"
+                    + " versions that transactions still read",
             "compute the safe point from a timestamp of PD, less the GC life time"),
     GC_BARRIER_BEFORE_RECOVERY(
             "PD-1718",
             refused(""),
-            "cannot protect ts %s: PD was restored or forced to a new cluster, and GC may already have removed versions before %s",
-            "use a later timestamp. If GC cannot have passed it, restart every store and run 'pdctl gc-state hold release'"),
+            "cannot protect ts %s: PD was restored or forced to a new cluster,"
+                    + " and GC may already have removed versions before %s",
+            "use a later timestamp. If GC cannot have passed it,"
+                    + " restart every store and run 'pdctl gc-state hold release'"),
 
     // Errors about keyspaces.
     KEYSPACE_NOT_FOUND(

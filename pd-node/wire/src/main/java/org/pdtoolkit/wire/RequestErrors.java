@@ -75,7 +75,9 @@ public enum RequestErrors implements ErrorRow {
             "PD-1998",
             refused(500).named(Hints.RECOVERY),
             "the recovery would leave no TiKV store that is Up",
-            "check the network between PD and the stores. If all of them are lost, start an empty TiKV store first; to keep an Offline store, run 'pdctl store cancel-delete'"),
+            "check the network between PD and the stores. If all of them are"
+                    + " lost, start an empty TiKV store first; to keep an Offline store,"
+                    + " run 'pdctl store cancel-delete'"),
     RECOVERY_STORES(
             "PD-1975", refused(400), "Store ids are invalid", "send a list of integer store ids"),
     RECOVERY_OPTION(

@@ -195,7 +195,8 @@ final class RepairDiagnosis {
     /** Returns a finding for each surplus peer that stays because PD may have lost its rule. */
     List<Finding> keptPeers(Region region) {
         String text =
-                "the surplus peer on this store is kept during the GC hold, because the restore or forced start may have lost its rule";
+                "the surplus peer on this store is kept during the GC hold,"
+                        + " because the restore or forced start may have lost its rule";
         return Replicas.fit(cluster, region).orphans().stream()
                 .filter(peer -> Replicas.keptAfterRecovery(cluster, region, peer))
                 .map(
@@ -203,7 +204,8 @@ final class RepairDiagnosis {
                                 Finding.of(SOURCE, Cause.REPAIR_DISABLED, text)
                                         .onStore(peer.storeId())
                                         .blocks(
-                                                "set lost rules again; 'pdctl gc-state hold' shows the hold's end"))
+                                                "set lost rules again; 'pdctl gc-state hold'"
+                                                        + " shows the hold's end"))
                 .toList();
     }
 

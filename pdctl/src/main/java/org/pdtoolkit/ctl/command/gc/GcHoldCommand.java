@@ -27,8 +27,9 @@ final class GcHoldCommand {
                                 + " therefore sends the stores an error, and they collect no new"
                                 + " garbage, until GC advances the safe point to"
                                 + " ends_at_safe_point. With TiDB, that takes tidb_gc_life_time"
-                                + " plus up to two GC runs. Meanwhile PD keeps surplus replicas, and"
-                                + " refuses new barriers from over 10 minutes before the recovery.")
+                                + " plus up to two GC runs. Meanwhile PD keeps surplus replicas,"
+                                + " and refuses new barriers from over 10 minutes"
+                                + " before the recovery.")
                 .example("pdctl gc-state hold")
                 .with(release());
     }

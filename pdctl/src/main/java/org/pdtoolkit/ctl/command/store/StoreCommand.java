@@ -161,7 +161,8 @@ public final class StoreCommand {
                 .varargs("ID", "the store ids", CompletionSource.STORES)
                 .flag(
                         "--destroyed",
-                        "the store is gone for good and silent for 20 s: free its address now; irreversible")
+                        "the store is gone for good and silent for 20 s: free its"
+                                + " address now; irreversible")
                 .about(
                         "The store's regions move to other stores, and it becomes a"
                                 + " tombstone when it is empty. Until then, 'pdctl store"
