@@ -45,7 +45,8 @@ class GcHoldTest {
     private final Records keyspaces =
             Records.of(Map.of(KeyPath.keyspaceMetaPath(KEYSPACE), keyspace(KEYSPACE)));
     private final SafePoints safePoints =
-            new SafePoints(kv, new KeyspaceDirectory(() -> keyspaces), () -> NOW);
+            new SafePoints(
+                    kv, new KeyspaceDirectory(() -> keyspaces), () -> new GcTime(NOW, 2 * END));
     private final GcHolds holds = new GcHolds(safePoints, cluster);
 
     private static Bytes keyspace(long id) {
@@ -121,6 +122,34 @@ class GcHoldTest {
         assertHeld(SHARED);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {SHARED, KEYSPACE})
+    void grantsNoNewBarrierThatTheLostSafePointMayHavePassed(long keyspace) {
+        long oldest = Timestamps.of(NOW - 600_000, 0);
+        Bytes known = Bytes.utf8("cdc");
+        Bytes added = Bytes.utf8("br");
+        ServiceSafePoints services = new ServiceSafePoints(safePoints);
+        safePoints.setBarrier(keyspace, known, oldest - 9, 60).join();
+        safePoints.setGlobalBarrier(known, oldest - 9, 60).join();
+        recover(NOW);
+
+        for (CompletableFuture<?> call :
+                List.of(
+                        safePoints.setBarrier(keyspace, added, oldest - 1, 60),
+                        safePoints.setBarrier(keyspace, known, oldest - 10, 60),
+                        safePoints.setGlobalBarrier(added, oldest - 1, 60),
+                        services.update(keyspace, added, oldest - 1, 60),
+                        services.update(keyspace, Bytes.utf8("native_br"), oldest - 1, 60))) {
+            assertEquals(DataErrors.GC_BARRIER_BEFORE_RECOVERY, error(call));
+        }
+        services.update(keyspace, known, oldest - 9, 60).join();
+        safePoints.setGlobalBarrier(known, oldest - 8, 60).join();
+        safePoints.setBarrier(keyspace, added, oldest, 60).join();
+
+        holds.release(true).join();
+        safePoints.setBarrier(keyspace, added, oldest - 1, 60).join();
+    }
+
     @Test
     void aRestoredSafePointInTheFutureProvesNothing() {
         collect(SHARED, 2 * END);
@@ -149,6 +178,25 @@ class GcHoldTest {
         assertEquals(100, safePoints.gcSafePoint(SHARED).join());
         assertEquals(0, safePoints.gcSafePoint(KEYSPACE).join());
         assertFalse(holds.release(false).join());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void surplusPeersStayUntilTheHoldEnds(boolean released) {
+        Bytes record = new Recovery(Recovery.Cause.RESTORE, 1, NOW, LEAD, 0, 500, 0).encode();
+        kv.with(MemoryKv.ROOT + KeyPath.RECOVERED, record.toUtf8());
+        cluster.with(KeyPath.RECOVERED, record);
+        SurplusHold surplus = new SurplusHold(kv, cluster);
+        surplus.releaseAfterGcHold().join();
+        assertEquals(500, cluster.scheduling.cluster().keepSurplusBelow());
+
+        if (released) {
+            holds.release(true).join();
+        } else {
+            collect(SHARED, END);
+        }
+        surplus.releaseAfterGcHold().join();
+        assertEquals(0, cluster.scheduling.cluster().keepSurplusBelow());
     }
 
     @Test
