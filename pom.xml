@@ -588,9 +588,21 @@
       </properties>
     </profile>
     <profile>
+      <!-- Error Prone and the formatter use javac's internals, so the profiles "analysis" and "style" are limited to
+           the JDKs that they support. On a later one, every build tolerates new warnings. -->
+      <id>jdk-without-checks</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+      </properties>
+    </profile>
+    <profile>
       <!-- Compiles with Error Prone. -->
       <id>analysis</id>
       <activation>
+        <jdk>[17,26)</jdk>
         <property>
           <name>!analysis.skip</name>
         </property>
@@ -632,6 +644,7 @@
       <!-- scripts/build disables this profile, because Maven downloads a plugin even to skip it. -->
       <id>style</id>
       <activation>
+        <jdk>[17,26)</jdk>
         <property>
           <name>!style.skip</name>
         </property>

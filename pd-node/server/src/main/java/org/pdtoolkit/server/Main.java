@@ -144,7 +144,9 @@ public final class Main {
                 manager.started("proxy");
             }
             if (TlsSettings.listensWithTls(start.config())) {
-                NativeCrypto.start(start.config().dataDir());
+                TlsSettings.clientPort(start.config())
+                        .or(() -> TlsSettings.peers(start.config()))
+                        .ifPresent(own -> NativeCrypto.start(start.config().dataDir(), own));
             }
         } catch (Throwable e) {
             StartFailure failure = StartFailure.of(e);

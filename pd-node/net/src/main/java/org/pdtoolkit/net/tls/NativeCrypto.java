@@ -8,10 +8,14 @@ import java.lang.reflect.InvocationTargetException;
 import java.math.BigInteger;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
@@ -23,9 +27,12 @@ import java.security.spec.ECParameterSpec;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
+import javax.net.ssl.SSLException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
@@ -33,6 +40,9 @@ import org.apache.logging.log4j.Logger;
  * Makes the JDK's TLS compute signatures and ECDH with the Amazon Corretto Crypto Provider (ADR
  * 0039). The JDK still parses keys and certificates, encrypts the records, and handles every key
  * that this provider refuses.
+ *
+ * <p>A JDK may call a provider in a way that the provider does not know. So other threads see only
+ * the services with which a {@link TrialHandshake} has succeeded.
  */
 public final class NativeCrypto {
     /** The name of the JCA provider. */
@@ -57,16 +67,20 @@ public final class NativeCrypto {
                     "RSASSA-PSS",
                     "Ed25519");
 
+    /** Never closed, because the JVM knows a library by its path, which has the descriptor. */
+    private static final List<FileChannel> LIBRARIES = new ArrayList<>();
+
     private NativeCrypto() {}
 
     /**
      * Installs the provider on another thread. Handshakes use the JDK until then.
      *
      * @param spare a directory for the library, in case the temporary one is mounted noexec
+     * @param own the certificate and key for the trial handshakes
      */
-    public static void start(Path spare) {
+    public static void start(Path spare, TlsFiles own) {
         List<Path> directories = List.of(Path.of(System.getProperty("java.io.tmpdir")), spare);
-        Thread thread = new Thread(() -> install(directories), "native-crypto");
+        Thread thread = new Thread(() -> install(directories, own), "native-crypto");
         thread.setDaemon(true);
         thread.start();
     }
@@ -74,10 +88,10 @@ public final class NativeCrypto {
     /**
      * Installs the provider, and logs the result in one line. Never throws.
      *
-     * @param directories where the library may be unpacked until it is loaded, by preference
+     * @param directories where the library may be unpacked, by preference
      * @return whether the provider is in use
      */
-    static synchronized boolean install(List<Path> directories) {
+    static synchronized boolean install(List<Path> directories, TlsFiles own) {
         if (Security.getProvider(NAME) != null) {
             return true;
         }
@@ -86,16 +100,34 @@ public final class NativeCrypto {
             return false;
         }
         try {
-            Provider corretto = load(findJar(), directories);
-            Security.insertProviderAt(new HandshakeProvider(corretto), 1);
-            LOG.info("TLS uses native cryptography: provider=\"{}\"", corretto.getInfo());
+            offer(load(findJar(), directories), own);
             return true;
         } catch (Throwable e) {
+            Security.removeProvider(NAME);
             Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
             LOG.warn(
                     "TLS uses the JDK's cryptography, so handshakes take more CPU time: cause={}",
                     cause.getCause() == null ? cause.toString() : cause + ": " + cause.getCause());
             return false;
+        }
+    }
+
+    /** Installs the services of {@code real} that work. Throws if its signatures do not. */
+    static void offer(Provider real, TlsFiles own) throws GeneralSecurityException, SSLException {
+        TrialHandshake trial = new TrialHandshake(own);
+        HandshakeProvider provider = new HandshakeProvider(real);
+        Security.insertProviderAt(provider, 1);
+        provider.prove(Set.of("Signature"), () -> trial.run(false));
+        try {
+            provider.prove(
+                    Set.of("Signature", "KeyPairGenerator", "KeyAgreement"), () -> trial.run(true));
+            LOG.info("TLS uses native cryptography: provider=\"{}\"", real.getInfo());
+        } catch (SSLException | RuntimeException e) {
+            LOG.info(
+                    "TLS uses native cryptography only for signatures, because its ECDH"
+                            + " fails on this JDK: provider=\"{}\" cause={}",
+                    real.getInfo(),
+                    e.toString());
         }
     }
 
@@ -136,40 +168,34 @@ public final class NativeCrypto {
     private static Provider load(Path jar, List<Path> directories)
             throws IOException, ReflectiveOperationException {
         Path library = createExecutableFile(directories);
-        try {
-            try (ZipFile zip = new ZipFile(jar.toFile());
-                    InputStream in =
-                            zip.getInputStream(zip.getEntry(PACKAGE.replace('.', '/') + LIBRARY));
-                    OutputStream out = Files.newOutputStream(library)) {
-                in.transferTo(out);
-            }
-            // Otherwise the provider unpacks its own copy, and leaves it behind after a failure.
-            System.setProperty(PACKAGE + "useExternalLib", "true");
-            Class<?> type =
-                    new LibraryLoader(jar, library)
-                            .loadClass(PACKAGE + "AmazonCorrettoCryptoProvider");
-            Provider provider = (Provider) type.getField("INSTANCE").get(null);
-            // Throws if the library has not loaded, or fails its self-tests.
-            type.getMethod("assertHealthy").invoke(provider);
-            return provider;
-        } finally {
-            Files.deleteIfExists(library);
+        try (ZipFile zip = new ZipFile(jar.toFile());
+                InputStream in =
+                        zip.getInputStream(zip.getEntry(PACKAGE.replace('.', '/') + LIBRARY));
+                OutputStream out = Files.newOutputStream(library)) {
+            in.transferTo(out);
         }
+        // Otherwise the provider unpacks its own copy, and leaves it behind after a failure.
+        System.setProperty(PACKAGE + "useExternalLib", "true");
+        Class<?> type =
+                new LibraryLoader(jar, library).loadClass(PACKAGE + "AmazonCorrettoCryptoProvider");
+        Provider provider = (Provider) type.getField("INSTANCE").get(null);
+        // Throws if the library has not loaded, or fails its self-tests.
+        type.getMethod("assertHealthy").invoke(provider);
+        return provider;
     }
 
     private static Path createExecutableFile(List<Path> directories) throws IOException {
         List<String> problems = new ArrayList<>();
         for (Path directory : directories) {
             try {
-                Path file = Files.createTempFile(directory, "pd-node-crypto", ".so");
+                Path file = createUnlinkedFile(directory);
                 if (directory.toFile().getUsableSpace() < FREE_BYTES_MIN) {
                     problems.add(directory + " is nearly full");
                 } else if (file.toFile().setExecutable(true) && Files.isExecutable(file)) {
-                    return file.toAbsolutePath();
+                    return file;
                 } else {
                     problems.add(directory + " is mounted noexec");
                 }
-                Files.delete(file);
             } catch (IOException e) {
                 problems.add(directory + " is not writable");
             }
@@ -178,6 +204,37 @@ public final class NativeCrypto {
                 "cannot unpack the native library: "
                         + String.join(", ", problems)
                         + "; name another directory with -Djava.io.tmpdir");
+    }
+
+    /**
+     * Creates a file that has no name in the directory, so that it ends with the process, also
+     * after SIGKILL. Returns the path of its descriptor.
+     */
+    private static Path createUnlinkedFile(Path directory) throws IOException {
+        String name = "pd-node-crypto-" + UUID.randomUUID();
+        // On Linux, DELETE_ON_CLOSE unlinks the file as soon as it is open.
+        LIBRARIES.add(
+                FileChannel.open(
+                        directory.resolve(name),
+                        Set.of(
+                                StandardOpenOption.CREATE_NEW,
+                                StandardOpenOption.WRITE,
+                                StandardOpenOption.DELETE_ON_CLOSE),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-------"))));
+        try (DirectoryStream<Path> descriptors =
+                Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+            for (Path descriptor : descriptors) {
+                try {
+                    if (Files.readSymbolicLink(descriptor).toString().contains(name)) {
+                        return descriptor;
+                    }
+                } catch (NoSuchFileException closedByAnotherThread) {
+                    continue;
+                }
+            }
+        }
+        throw new NoSuchFileException(name);
     }
 
     /** Loads the provider's classes from its jar, and its library from the unpacked file. */
@@ -201,6 +258,15 @@ public final class NativeCrypto {
 
         private final transient Set<BigInteger> curveOrders = new HashSet<>();
 
+        /** The service types that the current thread is trying, if any. */
+        private final transient ThreadLocal<Set<String>> onTrial = new ThreadLocal<>();
+
+        private transient volatile Set<String> proven = Set.of();
+
+        private interface Trial {
+            void run() throws SSLException;
+        }
+
         HandshakeProvider(Provider corretto) throws GeneralSecurityException {
             super(NAME, corretto.getVersionStr(), corretto.getInfo());
             for (String curve : List.of("secp256r1", "secp384r1", "secp521r1")) {
@@ -212,6 +278,23 @@ public final class NativeCrypto {
             SIGNATURES.forEach(algorithm -> offer(corretto.getService("Signature", algorithm)));
             offer(corretto.getService("KeyPairGenerator", "EC"));
             offer(corretto.getService("KeyAgreement", "ECDH"));
+        }
+
+        /** Offers the service types to this thread for a trial, and to all threads if it passes. */
+        void prove(Set<String> types, Trial trial) throws SSLException {
+            onTrial.set(types);
+            try {
+                trial.run();
+                proven = types;
+            } finally {
+                onTrial.remove();
+            }
+        }
+
+        @Override
+        public Service getService(String type, String algorithm) {
+            Set<String> types = Objects.requireNonNullElse(onTrial.get(), proven);
+            return types.contains(type) ? super.getService(type, algorithm) : null;
         }
 
         /** The native library knows more curves, which a member that uses the JDK would refuse. */

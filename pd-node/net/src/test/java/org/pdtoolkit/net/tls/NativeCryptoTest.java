@@ -1,5 +1,7 @@
 package org.pdtoolkit.net.tls;
 
+import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
+import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -8,23 +10,37 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.buffer.ByteBufAllocator;
-import java.nio.ByteBuffer;
+import java.lang.ProcessBuilder.Redirect;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
+import java.security.Key;
 import java.security.KeyFactory;
 import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.Provider;
 import java.security.PublicKey;
+import java.security.SecureRandom;
 import java.security.Security;
 import java.security.Signature;
+import java.security.spec.AlgorithmParameterSpec;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.X509EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.crypto.Cipher;
+import javax.crypto.KeyAgreementSpi;
+import javax.crypto.SecretKey;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -32,8 +48,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.KeyType;
+import org.pdtoolkit.tests.support.Await;
 
 /** Tests the provider's installation, and each type of key between members on each provider. */
 @Tag("slow")
@@ -55,7 +73,9 @@ class NativeCryptoTest {
 
     private void install() {
         assumeTrue(System.getProperty("os.name").equals("Linux"), "needs Linux");
-        assertTrue(NativeCrypto.install(List.of(directory.resolve("missing"), directory)));
+        assertTrue(
+                NativeCrypto.install(
+                        List.of(directory.resolve("missing"), directory), keys.get(KeyType.P_256)));
     }
 
     @Test
@@ -93,7 +113,9 @@ class NativeCryptoTest {
 
     @Test
     void theJdkStaysInUseIfTheLibraryCannotBeUnpacked() {
-        assertFalse(NativeCrypto.install(List.of(directory.resolve("missing"))));
+        assertFalse(
+                NativeCrypto.install(
+                        List.of(directory.resolve("missing")), keys.get(KeyType.P_256)));
         assertNull(Security.getProvider(NativeCrypto.NAME));
     }
 
@@ -115,7 +137,7 @@ class NativeCryptoTest {
                                     (nativeCrypto ? 10 : 20) + (protocol.endsWith("3") ? 1 : 0));
             client.setEnabledProtocols(new String[] {protocol});
 
-            handshake(client, server);
+            TrialHandshake.complete(client, server);
 
             assertEquals(protocol, server.getSession().getProtocol(), type.name());
             assertEquals("CN=" + type, server.getSession().getPeerPrincipal().getName());
@@ -123,24 +145,137 @@ class NativeCryptoTest {
         }
     }
 
-    private static void handshake(SSLEngine client, SSLEngine server) throws SSLException {
-        ByteBuffer toServer = ByteBuffer.allocate(1 << 16);
-        ByteBuffer toClient = ByteBuffer.allocate(1 << 16);
-        client.beginHandshake();
-        server.beginHandshake();
-        for (int turn = 0; turn < 50; turn++) {
-            step(client, toClient, toServer);
-            step(server, toServer, toClient);
+    @ParameterizedTest
+    @EnumSource(KeyType.class)
+    void theTrialPassesWithEachTypeOfKey(KeyType type) {
+        assumeTrue(System.getProperty("os.name").equals("Linux"), "needs Linux");
+        assertTrue(NativeCrypto.install(List.of(directory), keys.get(type)));
+        if (Runtime.version().feature() <= 25) {
+            assertTrue(offers("KeyAgreement", "ECDH"));
         }
     }
 
-    private static void step(SSLEngine engine, ByteBuffer in, ByteBuffer out) throws SSLException {
-        switch (engine.getHandshakeStatus()) {
-            case NEED_TASK -> engine.getDelegatedTask().run();
-            case NEED_WRAP -> engine.wrap(ByteBuffer.allocate(0), out);
-            default -> {
-                engine.unwrap(in.flip(), ByteBuffer.allocate(1 << 15));
-                in.compact();
+    private static boolean offers(String type, String algorithm) {
+        return Security.getProvider(NativeCrypto.NAME).getService(type, algorithm) != null;
+    }
+
+    /** Accepts the keys and then refuses the JDK's call, as the native ECDH does on Java 27. */
+    private static final class RefusingAgreement extends KeyAgreementSpi {
+        @Override
+        protected void engineInit(Key key, SecureRandom random) {}
+
+        @Override
+        protected void engineInit(Key key, AlgorithmParameterSpec spec, SecureRandom random) {}
+
+        @Override
+        protected Key engineDoPhase(Key key, boolean last) {
+            return null;
+        }
+
+        @Override
+        protected byte[] engineGenerateSecret() {
+            throw new IllegalStateException("refused");
+        }
+
+        @Override
+        protected int engineGenerateSecret(byte[] secret, int offset) {
+            throw new IllegalStateException("refused");
+        }
+
+        @Override
+        protected SecretKey engineGenerateSecret(String algorithm) throws NoSuchAlgorithmException {
+            throw new NoSuchAlgorithmException(algorithm);
+        }
+    }
+
+    @Test
+    void aServiceThatFailsIsNeverOfferedToOtherThreads() throws Exception {
+        List<Boolean> seenByOthers = new ArrayList<>();
+        Provider failing =
+                new Provider("Failing", "1", "the JDK's services, but no working ECDH") {
+                    private static final long serialVersionUID = 1L;
+
+                    @Override
+                    public Service getService(String type, String name) {
+                        if (!type.equals("KeyAgreement")) {
+                            return Security.getProviders(type + "." + name)[0].getService(
+                                    type, name);
+                        }
+                        return new Service(this, type, name, "RefusingAgreement", null, null) {
+                            @Override
+                            public Object newInstance(Object parameter) {
+                                seenByOthers.add(
+                                        CompletableFuture.supplyAsync(() -> offers(type, name))
+                                                .join());
+                                return new RefusingAgreement();
+                            }
+                        };
+                    }
+                };
+
+        NativeCrypto.offer(failing, keys.get(KeyType.P_256));
+
+        assertEquals(List.of(false), seenByOthers.stream().distinct().toList());
+        assertTrue(offers("Signature", "SHA256withECDSA"));
+        assertFalse(offers("KeyAgreement", "ECDH"));
+        new TrialHandshake(keys.get(KeyType.P_256)).run(true);
+    }
+
+    @Test
+    void theLibraryHasNoNameThatSigkillCouldLeaveBehind() throws Exception {
+        assumeTrue(System.getProperty("os.name").equals("Linux"), "needs Linux");
+        try (WatchService watcher = directory.getFileSystem().newWatchService()) {
+            directory.register(watcher, ENTRY_DELETE, ENTRY_MODIFY);
+            install();
+            WatchKey events = watcher.poll(Await.SECONDS, TimeUnit.SECONDS);
+            assertEquals(
+                    ENTRY_DELETE, events.pollEvents().get(0).kind(), "unlinked before a write");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // TiKV's gRPC library offers only P-256.
+        "false, P-256",
+        "true, P-256",
+        // Go offers these, and sends a key for the first.
+        "true, X25519:P-256:P-384:P-521",
+        "true, P-384",
+        "true, P-521"
+    })
+    void clientsOfAnotherLibraryConnectWithTheirGroups(boolean nativeCrypto, String groups)
+            throws Exception {
+        if (nativeCrypto) {
+            install();
+        }
+        TlsFiles own = keys.get(KeyType.RSA);
+        try (ServerSocket port =
+                TlsContexts.jdkClient(own)
+                        .getServerSocketFactory()
+                        .createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port.setSoTimeout(Await.MILLIS);
+            for (String protocol : List.of("-tls1_3", "-tls1_2")) {
+                Process client =
+                        new ProcessBuilder(
+                                        "openssl",
+                                        "s_client",
+                                        "-quiet",
+                                        protocol,
+                                        "-groups",
+                                        groups,
+                                        "-connect",
+                                        "127.0.0.1:" + port.getLocalPort())
+                                .redirectError(Redirect.DISCARD)
+                                .start();
+                try {
+                    try (Socket socket = port.accept()) {
+                        socket.setSoTimeout(Await.MILLIS);
+                        socket.getOutputStream().write('!');
+                    }
+                    assertEquals('!', client.getInputStream().read(), protocol);
+                } finally {
+                    client.destroy();
+                }
             }
         }
     }
