@@ -581,8 +581,10 @@ public final class ConfigSchema {
 
     public static final ConfigKey<String> CORS =
             key("cors", ConfigType.text("ORIGIN[,ORIGIN...]"), Group.SECURITY)
-                    .defaults("*")
-                    .doc("Origins allowed to make cross-origin (CORS) requests; * allows all.")
+                    .doc(
+                            "Origins of the web pages that may use the HTTP API and its"
+                                    + " WebSockets; * allows all. A request with any other"
+                                    + " Origin than these and the node's own URLs is refused.")
                     .register(LIST::add);
 
     public static final ConfigKey<String> HOST_WHITELIST =

@@ -461,7 +461,7 @@ public final class NodeConfig {
     }
 
     private Set<String> words(ConfigKey<String> option) {
-        return Arrays.stream(get(option).split(","))
+        return Arrays.stream(find(option).orElse("").split(","))
                 .map(String::trim)
                 .filter(word -> !word.isEmpty())
                 .collect(Collectors.toUnmodifiableSet());

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.pdtoolkit.config.EtcdKeys;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.etcdapi.gateway.JsonGateway;
@@ -19,7 +18,6 @@ import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.PortServices;
 import org.pdtoolkit.net.port.UnaryFastPath;
 import org.pdtoolkit.net.port.WaitingCalls;
-import org.pdtoolkit.net.rest.AccessRules;
 import org.pdtoolkit.net.rest.HttpApi;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.pdapi.grpc.PdServices;
@@ -73,13 +71,7 @@ record ClientListeners(
 
         HttpApi http =
                 new HttpApi(
-                        new AccessRules(
-                                config.cors(),
-                                config.hostWhitelist(),
-                                Stream.concat(
-                                                config.clientUrls().stream(),
-                                                config.clientHttpUrls().stream())
-                                        .allMatch(url -> url.getScheme().equals("https"))),
+                        NodeAddresses.accessRules(config),
                         wiring.collect(Wiring::endpoints),
                         gateway(config, local),
                         wiring.placement().map(leader -> pdApi(node, leader)));

@@ -2,11 +2,15 @@ package org.pdtoolkit.server;
 
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.net.rest.AccessRules;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 
@@ -58,6 +62,22 @@ final class NodeAddresses {
                         address ->
                                 address.isUnresolved() || !address.getAddress().isLoopbackAddress())
                 .count();
+    }
+
+    /** Returns the rules for HTTP requests. The node's own URLs count as allowed origins. */
+    static AccessRules accessRules(NodeConfig config) {
+        Set<String> origins = new HashSet<>(config.cors());
+        Stream.of(
+                        config.clientUrls(),
+                        config.advertiseClientUrls(),
+                        config.clientHttpUrls(),
+                        config.metricsUrls())
+                .forEach(urls -> origins.addAll(strings(urls)));
+        return new AccessRules(
+                origins,
+                config.hostWhitelist(),
+                Stream.concat(config.clientUrls().stream(), config.clientHttpUrls().stream())
+                        .allMatch(url -> url.getScheme().equals("https")));
     }
 
     static boolean secure(List<URI> urls) {

@@ -46,6 +46,7 @@ final class ProxyLauncher {
                         config.dataDir(),
                         NodeAddresses.strings(proxy.endpoints()),
                         proxy.mode() == NodeConfig.ProxyMode.READONLY,
+                        NodeAddresses.accessRules(config),
                         new ProxySettings.Times(
                                 proxy.failureWait(),
                                 proxy.refresh(),

@@ -79,6 +79,40 @@ class ListenersTest {
     }
 
     @Test
+    void aForeignOriginIsRefusedOnEveryPort() throws IOException {
+        InetSocketAddress http = Ports.address();
+        PdNode node =
+                start(
+                        url("http", clients),
+                        "--listen-metrics-urls=" + url("http", other),
+                        "--listen-client-http-urls=" + url("http", http));
+        try (node) {
+            for (InetSocketAddress port : List.of(clients, http, other)) {
+                for (String line :
+                        List.of(
+                                "GET /metrics",
+                                "POST /v3/kv/deleterange",
+                                "POST /v3beta/kv/range",
+                                "POST /pd/api/v1/config",
+                                "OPTIONS /")) {
+                    String[] words = line.split(" ");
+                    RawHttp.Response refusal =
+                            RawHttp.request(
+                                    port,
+                                    words[0],
+                                    words[1],
+                                    Map.of("Origin", "https://news.test"),
+                                    "{}");
+                    assertEquals(403, refusal.status(), line);
+                    assertTrue(refusal.body().contains("--cors"), refusal.body());
+                }
+                Map<String, String> own = Map.of("Origin", url("http", port));
+                assertEquals(200, RawHttp.request(port, "GET", "/livez", own, "").status());
+            }
+        }
+    }
+
+    @Test
     void theMetricsPortDoesNotWaitForAQuorum() throws IOException {
         String peer = TestNodes.url("http");
         List<String> flags =

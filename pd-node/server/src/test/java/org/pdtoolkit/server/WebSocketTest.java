@@ -50,7 +50,7 @@ class WebSocketTest {
                         directory,
                         "http://127.0.0.1:" + address.getPort(),
                         TestNodes.url("http"),
-                        List.of("--cors=*,https://console.test"));
+                        List.of("--cors=https://console.test"));
         node = PdNode.start(TestNodes.load(flags), failure -> {});
         for (String user : List.of("admin", "stranger")) {
             String body = "{\"name\":\"" + user + "\",\"password\":\"secret\"}";
@@ -212,7 +212,9 @@ class WebSocketTest {
 
     @ParameterizedTest
     @CsvSource({
-        "http://pd.test:2379, 101",
+        "http://127.0.0.1:PORT, 101",
+        // The Host header of the request, which a page can make resolve to the member.
+        "http://pd.test:2379, 403",
         "https://console.test, 101",
         "https://evil.test, 403",
         "http://pd.test:8080, 403",
@@ -220,7 +222,9 @@ class WebSocketTest {
         "*, 403"
     })
     void onlyTheOwnAndListedOriginsMayUpgrade(String origin, int status) throws IOException {
-        try (Client client = new Client("/v3/watch", "Origin: " + origin)) {
+        try (Client client =
+                new Client(
+                        "/v3/watch", "Origin: " + origin.replace("PORT", "" + address.getPort()))) {
             assertEquals(status, client.status());
         }
     }

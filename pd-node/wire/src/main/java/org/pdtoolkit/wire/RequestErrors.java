@@ -29,11 +29,11 @@ public enum RequestErrors implements ErrorRow {
             "invalid %s '%s': expected %s",
             "correct this query parameter"),
 
-    WEBSOCKET_ORIGIN(
+    FOREIGN_ORIGIN(
             "PD-1407",
             refused(403),
-            "origin %s may not open a WebSocket",
-            "list the origin in --cors; * does not apply to WebSockets"),
+            "origin %s is not allowed: it is neither in --cors nor one of this node's URLs",
+            "if you trust the pages of that origin, add it to --cors"),
     WEBSOCKET_HANDSHAKE(
             "PD-1408",
             refused(400),

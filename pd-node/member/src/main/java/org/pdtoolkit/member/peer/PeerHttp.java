@@ -50,6 +50,9 @@ final class PeerHttp {
             "This is the peer port of a pd-node. Clients use the client port (client-urls, 2379 by"
                     + " default).\n";
 
+    private static final String NO_BROWSERS =
+            "The peer port serves no web page; send the request without an Origin header.\n";
+
     private final PeerIdentity self;
     private final PeerHandler handler;
 
@@ -87,6 +90,8 @@ final class PeerHttp {
             boolean get = request.method().equals(HttpMethod.GET);
             if (request.decoderResult().isFailure()) {
                 respond(context, HttpResponseStatus.MISDIRECTED_REQUEST, TEXT, WRONG_PORT);
+            } else if (request.headers().contains(HttpHeaderNames.ORIGIN)) {
+                respond(context, HttpResponseStatus.FORBIDDEN, TEXT, NO_BROWSERS);
             } else if (path.equals("/members") && get) {
                 respond(context, HttpResponseStatus.OK, JSON, members(handler.members()));
             } else if (path.equals("/version") && get) {

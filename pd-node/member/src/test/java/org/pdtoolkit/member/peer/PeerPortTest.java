@@ -429,6 +429,17 @@ class PeerPortTest {
         assertStillServes();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"GET /members", "GET /version", "POST /members/promote/7"})
+    void aWebPageIsRefused(String line) throws Exception {
+        try (RawPeer caller = call()) {
+            String request = line + " HTTP/1.1\r\nOrigin: https://news.test\r\n\r\n";
+            caller.queue(request.getBytes(StandardCharsets.US_ASCII)).flush();
+            String answer = new String(caller.untilClosed(), StandardCharsets.US_ASCII);
+            assertTrue(answer.startsWith("HTTP/1.1 403 "), answer);
+        }
+    }
+
     @Test
     void theVersionIsTold() throws Exception {
         try (RawPeer caller = call()) {

@@ -7,12 +7,19 @@ import java.util.Set;
 
 /** Selects the HTTP headers that a proxy may forward. Source: RFC 9110, section 7.6.1. */
 public final class EndToEndHeaders {
-    /** Headers that apply to a single connection only. */
+    /**
+     * Headers that apply to a single connection only. That includes those of CORS here, because the
+     * node that a browser has called judges its origin.
+     */
     private static final Set<String> HOP_BY_HOP =
             Set.of(
+                    "access-control-allow-headers",
+                    "access-control-allow-methods",
+                    "access-control-allow-origin",
                     "connection",
                     "http2-settings",
                     "keep-alive",
+                    "origin",
                     "proxy-authenticate",
                     "proxy-authorization",
                     "proxy-connection",

@@ -72,24 +72,23 @@ public final class HttpApi implements HttpHandler {
 
     @Override
     public CompletionStage<HttpReply> handle(HttpCall call) {
-        Optional<HttpReply> refusal = access.checkHost(call);
-        if (refusal.isEmpty() && call.wantsWebSocket()) {
-            refusal = access.checkWebSocketOrigin(call);
-        }
-        return refusal.isPresent()
-                ? CompletableFuture.completedFuture(refusal.get())
-                : dispatch(renamed(call)).thenApply(reply -> access.withCorsHeaders(call, reply));
+        return access.apply(renamed(call), this::dispatch);
     }
 
     /**
      * Returns the handler for {@code --listen-metrics-urls}, which serves only the metrics and the
-     * health checks. Roles apply as on the client port. The host allowlist does not, as in etcd.
+     * health checks. Roles and origins apply as on the client port. The host allowlist does not, as
+     * in etcd.
      */
     public HttpHandler monitoring() {
-        return call ->
-                MONITORING.matcher(call.rawPath()).matches()
-                        ? router.guarded(call, this::route)
-                        : CompletableFuture.completedFuture(HttpResponses.notFound());
+        AccessRules rules = access.forAnyHost();
+        return call -> rules.apply(call, this::monitor);
+    }
+
+    private CompletionStage<HttpReply> monitor(HttpCall call) {
+        return MONITORING.matcher(call.rawPath()).matches()
+                ? router.guarded(call, this::route)
+                : CompletableFuture.completedFuture(HttpResponses.notFound());
     }
 
     /** Rewrites etcd's former gateway prefix {@code /v3beta/}, which old clients still use. */

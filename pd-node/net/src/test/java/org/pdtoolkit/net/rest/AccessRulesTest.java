@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,19 +52,38 @@ class AccessRulesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "*,             http://a.example, *",
-        "http://a.example, http://a.example, http://a.example",
-        "http://a.example, http://b.example, ''"
+        "*,                       http://a.example,       *",
+        "http://a.example,        http://a.example,       http://a.example",
+        "HTTP://A.example:80/,    http://a.example,       http://a.example",
+        "https://[::1]:443,       https://[::1],          https://[::1]",
+        "http://a.example,        http://b.example,",
+        "http://a.example,        https://a.example,",
+        "http://a.example,        http://a.example:8080,",
+        "http://a.example,        http://a.example.evil,",
+        "http://a.example,        null,",
+        "http://a.example,        *,",
+        "http://a.example,        '',"
     })
-    void onlyListedOriginsMayRead(String listed, String origin, String allowed) {
-        AccessRules rules = new AccessRules(Set.of(listed), Set.of("*"), false);
-        HttpReply reply = rules.withCorsHeaders(call("Origin", origin), HttpReply.empty(200));
+    void onlyListedOriginsReachTheHandler(String listed, String origin, String allowed) {
+        AccessRules rules = new AccessRules(Set.of(listed), Set.of("*"), true);
+        AtomicBoolean handled = new AtomicBoolean();
+        HttpReply reply =
+                rules.apply(
+                                call("Origin", origin),
+                                call -> {
+                                    handled.set(true);
+                                    return CompletableFuture.completedFuture(HttpReply.empty(200));
+                                })
+                        .toCompletableFuture()
+                        .join();
+
+        assertEquals(allowed != null, handled.get());
+        assertEquals(allowed != null ? 200 : 403, reply.status());
         assertEquals(
-                allowed,
+                Optional.ofNullable(allowed),
                 reply.fields().stream()
                         .filter(field -> field.name().equals("Access-Control-Allow-Origin"))
                         .map(HttpField::value)
-                        .findFirst()
-                        .orElse(""));
+                        .findFirst());
     }
 }

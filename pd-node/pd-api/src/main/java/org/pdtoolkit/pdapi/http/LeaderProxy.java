@@ -69,13 +69,7 @@ final class LeaderProxy {
 
     /** Response headers that are not copied, because this node sets them. */
     private static final Set<String> REPLACED_RESPONSE_HEADERS =
-            Set.of(
-                    "access-control-allow-headers",
-                    "access-control-allow-methods",
-                    "access-control-allow-origin",
-                    "content-encoding",
-                    "content-length",
-                    "date");
+            Set.of("content-encoding", "content-length", "date");
 
     private final PdLeadership leadership;
     private final WriteDrain writes;

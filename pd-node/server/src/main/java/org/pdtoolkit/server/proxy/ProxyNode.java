@@ -107,11 +107,10 @@ public final class ProxyNode implements AutoCloseable {
         MemberConnections client = dialer.connections("proxy");
         HttpForwarder http = new HttpForwarder(endpoints, settings.times(), client, timer);
         GrpcForwarder grpc = new GrpcForwarder(endpoints, settings, dialer);
+        ProxyApi api = new ProxyApi(endpoints, http, metrics, timer, settings.readOnly());
         PortServices content =
                 PortServices.forwarding(
-                        grpc,
-                        grpc.connections(),
-                        new ProxyApi(endpoints, http, metrics, timer, settings.readOnly()));
+                        grpc, grpc.connections(), call -> settings.access().apply(call, api));
         PortLimits limits = PortLimits.defaults();
         MemberRefresher members =
                 new MemberRefresher(settings, file, saved, endpoints, client, configuredPeerUrls);

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.pdtoolkit.net.rest.AccessRules;
 import org.pdtoolkit.net.tls.TlsFiles;
 
 /**
@@ -16,6 +17,7 @@ import org.pdtoolkit.net.tls.TlsFiles;
  * @param dataDir the node's data directory
  * @param endpoints client URLs from which to fetch the member list; empty to use peer URLs
  * @param readOnly whether writes are rejected
+ * @param access the origins and hosts whose HTTP requests are served
  * @param times the timeouts and intervals
  */
 public record ProxySettings(
@@ -25,6 +27,7 @@ public record ProxySettings(
         Path dataDir,
         List<String> endpoints,
         boolean readOnly,
+        AccessRules access,
         Times times) {
     public ProxySettings {
         listen = List.copyOf(listen);

@@ -128,15 +128,7 @@ class GoldenTest {
             if (!recorded.answer().containsKey("content-type")) {
                 assertEquals(null, answer.fields().get("content-type"), name);
             }
-            assertEquals("*", answer.fields().get("access-control-allow-origin"), name);
-            assertEquals(
-                    "POST, GET, OPTIONS, PUT, DELETE",
-                    answer.fields().get("access-control-allow-methods"),
-                    name);
-            assertEquals(
-                    "accept, content-type, authorization",
-                    answer.fields().get("access-control-allow-headers"),
-                    name);
+            assertEquals(null, answer.fields().get("access-control-allow-origin"), name);
         }
     }
 

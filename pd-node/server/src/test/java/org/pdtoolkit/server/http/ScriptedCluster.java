@@ -95,7 +95,7 @@ public final class ScriptedCluster implements AutoCloseable {
         node.router = new EtcdEndpoints(checks, metrics);
         MemberClient client = new MemberClient(MemberDialer.ofClient(Optional.empty()));
         return new HttpApi(
-                AccessRules.open(),
+                AccessRules.DEFAULT,
                 List.of(
                         node.router,
                         new MemberEndpoints(

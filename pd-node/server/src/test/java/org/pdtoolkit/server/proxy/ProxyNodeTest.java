@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,7 @@ import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.PortException;
+import org.pdtoolkit.net.rest.AccessRules;
 import org.pdtoolkit.net.support.ClientPorts;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.tests.support.Await;
@@ -166,6 +168,8 @@ class ProxyNodeTest {
                                         directory,
                                         List.of(),
                                         readOnly,
+                                        new AccessRules(
+                                                Set.of("https://console.test"), Set.of("*"), false),
                                         times),
                                 () -> peers,
                                 () -> configured);
@@ -208,6 +212,20 @@ class ProxyNodeTest {
         assertEquals("127.0.0.1", calls.remove().field("X-Forwarded-For").orElseThrow());
         assertEquals(203, post("/v3/kv/put", "{\"key\":1}").status());
         assertEquals("{\"key\":1}", new String(calls.remove().body(), StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void theProxyJudgesTheOriginItself() throws IOException {
+        start(false);
+        for (String path : List.of("/v3/kv/put", "/metrics")) {
+            Map<String, String> foreign = Map.of("Origin", "https://news.test");
+            assertEquals(403, RawHttp.request(address(), "POST", path, foreign, "{}").status());
+        }
+        assertEquals(0, calls.size());
+        Map<String, String> listed = Map.of("Origin", "https://console.test");
+        RawHttp.Response response = RawHttp.request(address(), "POST", "/v3/kv/put", listed, "{}");
+        assertEquals("https://console.test", response.fields().get("access-control-allow-origin"));
+        assertEquals(Optional.empty(), calls.remove().field("Origin"));
     }
 
     @Test
@@ -467,6 +485,7 @@ class ProxyNodeTest {
                                     directory,
                                     List.of(),
                                     false,
+                                    AccessRules.DEFAULT,
                                     ProxySettings.Times.defaults()),
                             () -> List.of(url(peer)),
                             List::of);
