@@ -111,7 +111,7 @@ public final class ConfigLoader {
         unsupported.addAll(rules.unsupported());
         List<String> warnings = new ArrayList<>(sources.warnings());
         warnings.addAll(rules.warnings());
-        checkAbandonedData(config, warnings);
+        checkAbandonedData(config);
 
         if (!config.clusterSettings().isEmpty()) {
             checkClusterSettings(config, check, warnings);
@@ -158,22 +158,22 @@ public final class ConfigLoader {
         }
     }
 
-    /** Warns if the member is about to start empty although the unit's directory holds data. */
-    private void checkAbandonedData(NodeConfig config, List<String> warnings) {
-        sources.defaultFromEnvironment(ConfigSchema.DATA_DIR)
-                .filter(
-                        other ->
-                                !other.isEmpty() && !invalidOptions.contains(ConfigSchema.DATA_DIR))
-                .filter(other -> !hasData(config.dataDir()) && hasData(Path.of(other)))
-                .ifPresent(
-                        other ->
-                                warnings.add(
-                                        ("%s is %s, which holds no data, but %s does;"
-                                                        + " remove the setting to use that data")
-                                                .formatted(
-                                                        sources.origin(ConfigSchema.DATA_DIR),
-                                                        config.dataDir(),
-                                                        other)));
+    /** Refuses to start empty while the unit's directory holds data. */
+    private void checkAbandonedData(NodeConfig config) {
+        String other = sources.defaultFromEnvironment(ConfigSchema.DATA_DIR).orElse("");
+        if (!other.isEmpty()
+                && !invalidOptions.contains(ConfigSchema.DATA_DIR)
+                && Files.isReadable(Path.of(other))
+                && hasData(Path.of(other))
+                && !hasData(config.dataDir())) {
+            problems.add(
+                    ("%1$s is %2$s, which holds no data, but %3$s does; remove the"
+                                    + " setting to use that data, or rename %3$s to start empty")
+                            .formatted(
+                                    sources.origin(ConfigSchema.DATA_DIR),
+                                    config.dataDir(),
+                                    other));
+        }
     }
 
     /** Escapes the control and format characters of a message that quotes the user's input. */

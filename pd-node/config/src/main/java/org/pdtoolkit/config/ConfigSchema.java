@@ -493,10 +493,13 @@ public final class ConfigSchema {
     public static final ConfigKey<Path> CACERT =
             key("cacert", ConfigType.path("FILE"), Group.SECURITY)
                     .alias("trusted-ca-file", "ca-file")
+                    .inFile("trusted-ca-file")
                     .inFile("security.cacert-path")
                     .doc(
                             "PEM file with the CA certificates that verify clients and"
-                                    + " peers. If set, both must present a certificate. Renewed"
+                                    + " peers. If set, both must present a certificate."
+                                    + " Under the name trusted-ca-file, the peer URLs may"
+                                    + " use http. Renewed"
                                     + " CA, certificate and key files are reloaded without a"
                                     + " restart.")
                     .register(LIST::add);
@@ -546,6 +549,14 @@ public final class ConfigSchema {
                     .doc(
                             "If authentication is enabled, use the common name of a"
                                     + " client's certificate as its user name. Requires cacert.")
+                    .register(LIST::add);
+
+    static final ConfigKey<Boolean> PEER_CLIENT_CERT_AUTH =
+            key("peer-client-cert-auth", ConfigType.bool(), Group.SECURITY)
+                    .defaults("false")
+                    .doc(
+                            "Refuse to start unless peers must present a certificate, as"
+                                    + " they must once a CA is set.")
                     .register(LIST::add);
 
     static {

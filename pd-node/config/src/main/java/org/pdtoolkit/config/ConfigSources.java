@@ -22,7 +22,8 @@ import org.pdtoolkit.config.UnimplementedOptions.Effect;
  *
  * <p>Options of PD and etcd that pd-node does not implement are accepted with a warning or
  * rejected; see {@link UnimplementedOptions}. Any other unknown flag is an error. An unknown file
- * key or environment variable causes only a warning, as in PD.
+ * key or environment variable causes only a warning, as in PD, unless it is meant as one of the
+ * {@link Restrictions}.
  */
 final class ConfigSources {
     /** Options whose names are sections in other programs' files, which pd-server ignores. */
@@ -33,6 +34,9 @@ final class ConfigSources {
             Set.of("PD_NODE_JAVA_OPTS", "PD_NODE_HEAP");
     private static final String ENVIRONMENT_PREFIX = "PD_NODE_";
     private static final String ETCD_PREFIX = "ETCD_";
+
+    /** Matches the variables that Kubernetes sets for a service whose name starts with pd-node. */
+    private static final String SERVICE_VARIABLE = ".*_(SERVICE_HOST|PORT)(_.*)?";
 
     /**
      * Variables that replace a default and so yield to the file. The systemd unit derives them from
@@ -163,14 +167,6 @@ final class ConfigSources {
                 reportUnsupported(flag, "--" + flag, text);
             }
         }
-        // Do not list --peer-client-cert-auth as ignored. Peer certificates are always required
-        // once a CA is set, so the node already behaves as the flag requests.
-        ignored.remove("--peer-client-cert-auth");
-        if (ConfigType.isTrue((String) flags.getProperty("peer-client-cert-auth"))
-                && text(ConfigSchema.CACERT).isEmpty()
-                && text(ConfigSchema.PEER_CACERT).isEmpty()) {
-            (usesTls() ? problems : warnings).add(SecurityValidator.CERTIFICATES_NEED_AUTHORITIES);
-        }
         if (!ignored.isEmpty()) {
             warnings.add("ignored because not implemented: " + String.join(", ", ignored));
         }
@@ -191,12 +187,14 @@ final class ConfigSources {
                                         DEFAULT_VARIABLES.get(variable), text, variable);
                             } else if (variable.startsWith(ENVIRONMENT_PREFIX)
                                     && !LAUNCHER_VARIABLES.contains(variable)) {
-                                // Warn instead of failing: Kubernetes sets PD_NODE_* variables for
-                                // a service named pd-node.
-                                warnings.add(
-                                        "unknown environment variable "
+                                reportUnknown(
+                                        "environment variable "
                                                 + variable
-                                                + Suggestion.of(variable, known.keySet()));
+                                                + Suggestion.of(variable, known.keySet()),
+                                        variable.matches(SERVICE_VARIABLE)
+                                                ? ""
+                                                : variable.substring(ENVIRONMENT_PREFIX.length()),
+                                        text);
                             }
                         });
         addLayer(source);
@@ -243,7 +241,8 @@ final class ConfigSources {
             file.values()
                     .forEach(
                             (key, value) -> {
-                                if (UnimplementedOptions.isClusterSetting(key)) {
+                                if (UnimplementedOptions.isClusterSetting(key)
+                                        && !Restrictions.isMeantBy(key)) {
                                     clusterSettings.put(key, ConfigFile.toJava(value));
                                 } else {
                                     content.put(key, ConfigFile.text(value));
@@ -301,7 +300,14 @@ final class ConfigSources {
                 continue;
             }
             ConfigLayer.Value used = value(option);
-            if (ConfigLayer.differ(option, used.text(), written.get().text())) {
+            if (!ConfigLayer.differ(option, used.text(), written.get().text())) {
+                continue;
+            }
+            if (used.isDefault() && Restrictions.ALL.contains(option)) {
+                problems.add(
+                        "the empty environment variable %s would turn off %s; remove one of them"
+                                .formatted(used.origin(), written.get().origin()));
+            } else {
                 String values =
                         ": using \"%s\", not \"%s\"".formatted(used.text(), written.get().text());
                 warnings.add(
@@ -369,7 +375,18 @@ final class ConfigSources {
                     "invalid key %s in %s: %s takes a value, not keys"
                             .formatted(key, file, parent));
         } else {
-            warnings.add("unknown key " + key + " in " + file + Suggestion.of(key, known));
+            reportUnknown("key " + key + " in " + file + Suggestion.of(key, known), key, text);
+        }
+    }
+
+    private void reportUnknown(String shown, String name, String text) {
+        if (!text.isBlank() && Restrictions.isMeantBy(name)) {
+            problems.add(
+                    "unknown "
+                            + shown
+                            + " (a security setting is never ignored: correct or remove it)");
+        } else {
+            warnings.add("unknown " + shown);
         }
     }
 

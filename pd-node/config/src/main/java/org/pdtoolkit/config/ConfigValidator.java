@@ -102,6 +102,9 @@ final class ConfigValidator {
             checkLocalTsoZone();
         }
         new SecurityValidator(config, given, broken, problems, warnings).check();
+        if (broken.isEmpty()) {
+            new RestrictionValidator(config, spelling, problems).check();
+        }
         if (RoleKeys.ROWS.stream().noneMatch(broken::contains)
                 && TlsKeys.ROWS.stream().noneMatch(broken::contains)
                 && allParsed(ConfigSchema.CLIENT_URLS, ConfigSchema.PEER_URLS)) {

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.pdtoolkit.config.ConfigKey.Group;
 
 /** The options in {@link ConfigSchema} that grant roles on the PD API. */
@@ -72,6 +73,15 @@ public final class RoleKeys {
             }
         }
         return grants;
+    }
+
+    /** Returns the common names of the certificates that have one of these roles. */
+    static Stream<String> certificates(NodeConfig config, List<ConfigKey<List<String>>> roles) {
+        return roles.stream()
+                .flatMap(role -> config.find(role).orElse(List.of()).stream())
+                .filter(grantee -> grantee.startsWith(CERTIFICATE))
+                .map(grantee -> grantee.substring(CERTIFICATE.length()))
+                .distinct();
     }
 
     private static ConfigKey<List<String>> role(String name, boolean anyCaller, String doc) {

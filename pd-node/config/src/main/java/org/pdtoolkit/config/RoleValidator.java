@@ -1,10 +1,13 @@
 package org.pdtoolkit.config;
 
 import java.net.URI;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.pdtoolkit.net.tls.CommonName;
+import org.pdtoolkit.net.tls.PemFile;
+import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
 
 /** Finds role grants that would lock callers out, have no effect, or can be bypassed. */
@@ -29,7 +32,7 @@ final class RoleValidator {
                 warnings.add("roles are off, because every role is empty");
             }
         } else if (!config.find(ProxyKeys.PROXY).orElse("off").equals("off")) {
-            warnings.add("roles have no effect on a proxy: grant them on the members");
+            problems.add("roles have no effect on a proxy: grant them on the members");
         } else if (config.find(ConfigSchema.ETCD_ONLY).orElse(false)) {
             problems.add("roles have no effect with etcd-only: use 'etcdctl auth enable' instead");
         } else {
@@ -133,25 +136,42 @@ final class RoleValidator {
                             + " use https peer-urls and set cacert");
             return;
         }
-        boolean sharedCa = peers.get().authority().equals(config.security().caCert());
-        List<String> names = TlsSettings.peerNames(config);
-        boolean open =
-                names.isEmpty()
-                        ? peers.get().rules().hosts().isEmpty()
-                        : certificates(LIMITED).anyMatch(names::contains);
-        if (sharedCa && open) {
-            warnings.add(
-                    "roles can be bypassed through the peer port, which accepts client"
-                            + " certificates: set peer-cert-allowed-cn to the members' names");
+        List<String> allowed = TlsSettings.peerNamesOfRoles(config);
+        if (!sharesCa(peers.get())) {
+            return;
+        }
+        if (allowed.isEmpty() && !grantees(RoleKeys.MEMBER).isEmpty()) {
+            problems.add(
+                    "the peer port would accept the certificates of clients, because"
+                            + " role-member does not include this member's peer"
+                            + " certificate: add the members' peer certificates to it, or"
+                            + " set peer-cert-allowed-cn");
+        }
+        certificates(LIMITED)
+                .filter(allowed::contains)
+                .forEach(
+                        name ->
+                                problems.add(
+                                        "cert:"
+                                                + name
+                                                + " could bypass its role through the peer"
+                                                + " port: remove it from peer-cert-allowed-cn"));
+    }
+
+    private boolean sharesCa(TlsFiles peers) {
+        try {
+            return config.security().caCert().isPresent()
+                    && !Collections.disjoint(
+                            PemFile.read(config.security().caCert().get()).certificates(),
+                            PemFile.read(peers.authority().orElseThrow()).certificates());
+        } catch (TlsFileException e) {
+            // SecurityValidator reports files that cannot be loaded.
+            return false;
         }
     }
 
     private Stream<String> certificates(List<ConfigKey<List<String>>> options) {
-        return options.stream()
-                .flatMap(option -> grantees(option).stream())
-                .filter(grantee -> grantee.startsWith(RoleKeys.CERTIFICATE))
-                .map(grantee -> grantee.substring(RoleKeys.CERTIFICATE.length()))
-                .distinct();
+        return RoleKeys.certificates(config, options);
     }
 
     private List<String> grantees(ConfigKey<List<String>> option) {

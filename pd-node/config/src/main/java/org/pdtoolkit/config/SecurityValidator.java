@@ -19,9 +19,6 @@ import org.pdtoolkit.storage.support.FileAccess;
 
 /** Validates certificates, keys and token options by loading the files as a real start would. */
 final class SecurityValidator {
-    static final String CERTIFICATES_NEED_AUTHORITIES =
-            "--client-cert-auth and --peer-client-cert-auth need --trusted-ca-file";
-
     private static final List<ConfigKey<Path>> FILES =
             List.of(
                     ConfigSchema.CACERT,
@@ -77,7 +74,7 @@ final class SecurityValidator {
     }
 
     void check() {
-        if (allParsed(ConfigSchema.AUTH_TOKEN, ConfigSchema.CLIENT_CERT_AUTH)) {
+        if (allParsed(ConfigSchema.AUTH_TOKEN)) {
             auth();
         }
         discovery();
@@ -86,7 +83,9 @@ final class SecurityValidator {
             if (usesTls(config)) {
                 checkTlsRestrictions();
             } else {
-                TlsKeys.ROWS.stream().filter(given::contains).forEach(this::warnWithoutTls);
+                Stream.of(TlsKeys.TLS_MIN_VERSION, TlsKeys.TLS_MAX_VERSION, TlsKeys.CIPHER_SUITES)
+                        .filter(given::contains)
+                        .forEach(this::warnWithoutTls);
             }
             ports();
             if (broken.isEmpty() && errors.isEmpty()) {
@@ -111,10 +110,6 @@ final class SecurityValidator {
             }
         } catch (ConfigValueException | IllegalArgumentException e) {
             errors.add(FileAccess.explain(e).map("auth-token: "::concat).orElse(e.getMessage()));
-        }
-        if (config.find(ConfigSchema.CLIENT_CERT_AUTH).orElseThrow()
-                && config.security().caCert().isEmpty()) {
-            problems.add(CERTIFICATES_NEED_AUTHORITIES);
         }
     }
 
@@ -180,21 +175,6 @@ final class SecurityValidator {
                                 + " from that list");
             }
         }
-        for (ConfigKey<?> option :
-                List.of(
-                        TlsKeys.CLIENT_CERT_ALLOWED_CN,
-                        TlsKeys.CLIENT_CERT_ALLOWED_HOSTNAME,
-                        TlsKeys.CLIENT_CRL_FILE)) {
-            warnWithoutCa(option, config.security());
-        }
-        for (ConfigKey<?> option :
-                List.of(
-                        TlsKeys.CERT_ALLOWED_CN,
-                        TlsKeys.PEER_CERT_ALLOWED_CN,
-                        TlsKeys.PEER_CERT_ALLOWED_HOSTNAME,
-                        TlsKeys.PEER_CRL_FILE)) {
-            warnWithoutCa(option, config.peerSecurity());
-        }
         checkReadable(TlsKeys.CLIENT_CRL_FILE, problems);
         checkReadable(TlsKeys.PEER_CRL_FILE, problems);
     }
@@ -202,16 +182,6 @@ final class SecurityValidator {
     private void exclusive(ConfigKey<List<String>> names, ConfigKey<List<String>> hosts) {
         if (given.contains(names) && given.contains(hosts)) {
             problems.add(names + " and " + hosts + " are mutually exclusive");
-        }
-    }
-
-    private void warnWithoutCa(ConfigKey<?> option, NodeConfig.Security files) {
-        if (given.contains(option) && files.caCert().isEmpty()) {
-            warnings.add(
-                    "--"
-                            + option
-                            + " has no effect without trusted-ca-file, because no certificates"
-                            + " are requested");
         }
     }
 

@@ -24,7 +24,10 @@ final class TlsKeys {
 
     static final ConfigKey<List<String>> PEER_CERT_ALLOWED_CN =
             key("peer-cert-allowed-cn", ConfigType.stringList("NAME"), Group.SECURITY)
-                    .doc("Allowed common names for the certificates of other members.")
+                    .doc(
+                            "Allowed common names for the certificates of other members."
+                                    + " With roles, the peer port defaults to the names in"
+                                    + " role-member and role-proxy.")
                     .register(LIST::add);
 
     static final ConfigKey<List<String>> PEER_CERT_ALLOWED_HOSTNAME =
@@ -82,8 +85,8 @@ final class TlsKeys {
             key("allow-plaintext-clients", ConfigType.bool(), Group.SECURITY)
                     .defaults("false")
                     .doc(
-                            "Let other hosts use an http client URL among https ones without TLS,"
-                                    + " and so without the certificate that cacert requires.")
+                            "Let other hosts use an http client URL without TLS, and so"
+                                    + " without the certificate that cacert requires.")
                     .register(LIST::add);
 
     static final List<ConfigKey<?>> ROWS = Collections.unmodifiableList(LIST);

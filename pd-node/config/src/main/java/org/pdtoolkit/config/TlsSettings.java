@@ -41,7 +41,7 @@ public final class TlsSettings {
                 .anyMatch(url -> url.getScheme().equals("https"));
     }
 
-    /** Returns whether other hosts may use plaintext on an http client URL among https ones. */
+    /** Returns whether other hosts may use plaintext on an http client URL. */
     public static boolean allowsRemotePlaintext(NodeConfig config) {
         return config.security().caCert().isEmpty()
                 || config.find(TlsKeys.ALLOW_PLAINTEXT_CLIENTS).orElseThrow();
@@ -104,12 +104,34 @@ public final class TlsSettings {
     }
 
     /**
+     * Returns the common names to which roles limit the peer port, in addition to {@link #peers}:
+     * those in {@code peer-cert-allowed-cn}, or else the members and proxies. An empty list allows
+     * any name. It is empty if roles are off, or do not name the certificates of the peer port.
+     */
+    public static List<String> peerNamesOfRoles(NodeConfig config) {
+        if (RoleKeys.grants(config).isEmpty()) {
+            return List.of();
+        }
+        List<String> trusted =
+                RoleKeys.certificates(config, List.of(RoleKeys.MEMBER, RoleKeys.PROXY)).toList();
+        boolean named =
+                config.peerSecurity()
+                        .cert()
+                        .flatMap(CommonName::ofFile)
+                        .filter(trusted::contains)
+                        .isPresent();
+        return config.find(TlsKeys.PEER_CERT_ALLOWED_CN)
+                .filter(names -> !names.isEmpty())
+                .orElse(named ? trusted : List.of());
+    }
+
+    /**
      * Returns the allowed common names of client certificates. As in PD, {@code cert-allowed-cn}
      * restricts clients only if it lists more than one name. The common name of this member's own
      * {@code cert} is then added, because members use that certificate to call each other's client
      * ports and it may be missing from the list.
      */
-    private static List<String> clientNames(NodeConfig config) {
+    static List<String> clientNames(NodeConfig config) {
         List<String> shared = config.find(TlsKeys.CERT_ALLOWED_CN).orElse(List.of());
         Optional<List<String>> own = config.find(TlsKeys.CLIENT_CERT_ALLOWED_CN);
         if (own.isPresent() || shared.size() <= 1) {

@@ -32,7 +32,6 @@ public final class UnimplementedOptions {
 
     private static final Set<String> ETCD_SWITCHES =
             Set.of(
-                    "peer-client-cert-auth",
                     "enable-log-rotation",
                     "enable-pprof",
                     "enable-v2",
@@ -138,7 +137,6 @@ public final class UnimplementedOptions {
                             "log.file",
                             "log-rotate compression is-buffered buffer-size"
                                     + " buffer-flush-interval"),
-                    Map.entry("security", "ssl-ca ssl-cert ssl-key"),
                     Map.entry("security.encryption", "data-key-rotation-period"),
                     Map.entry("security.encryption.master-key", "*"),
                     Map.entry("pd-server", "trace-region-flow"),

@@ -346,16 +346,11 @@ class ConfigCompatibilityTest {
                     FLAG,                         VALUE
                     auto-tls,                     true
                     peer-auto-tls,                true
-                    peer-cert-allowed-cn,         example.com
-                    peer-cert-allowed-hostname,   example.com
-                    client-cert-allowed-hostname, example.com
-                    peer-crl-file,                crl.pem
-                    client-crl-file,              crl.pem
                     tls-min-version,              TLS1.3
                     tls-max-version,              TLS1.2
                     cipher-suites,                TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
                     """)
-    void tlsRestrictionsOnlyWarnWithoutTls(String flag, String value) {
+    void transportOptionsOnlyWarnWithoutTls(String flag, String value) {
         for (LoadResult.Start start :
                 List.of(
                         start(Map.of(), "--" + flag + "=" + value),
@@ -492,8 +487,6 @@ class ConfigCompatibilityTest {
                 "--cert=/nonexistent/a.pem",
                 "--cert=/nonexistent/a.pem --key=/nonexistent/a.key",
                 "--trusted-ca-file=/nonexistent/ca.pem",
-                "--client-cert-auth",
-                "--peer-client-cert-auth",
                 "--discovery-cert=/nonexistent/a.pem",
                 "--discovery-proxy=http://proxy:3128",
                 "--discovery-srv-name=green"
@@ -531,17 +524,6 @@ class ConfigCompatibilityTest {
 
         assertTrue(text.contains("private key does not match public key"), text);
         assertTrue(text.contains(files.key().toString()), text);
-    }
-
-    @Test
-    void theSampleFileOfOldPdsStartsAMember() throws IOException {
-        Path file =
-                Files.writeString(
-                        folder.resolve("pd.toml"),
-                        "[security]\ncacert-path = \"\"\ncert-path = \"\"\nkey-path = \"\"\n"
-                                + "cert-allowed-cn = [\"example.com\"]\n");
-
-        assertFalse(start(Map.of(), "--config=" + file).warnings().isEmpty());
     }
 
     private static String variable(String flag) {

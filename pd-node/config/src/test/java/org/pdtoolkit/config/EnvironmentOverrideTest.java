@@ -89,17 +89,22 @@ class EnvironmentOverrideTest {
     }
 
     @Test
-    void dataLeftBehindInTheDirectoryOfTheUnitIsReported() throws IOException {
+    void dataLeftBehindInTheDirectoryOfTheUnitIsRefused() throws IOException {
         Path old = Files.createDirectory(folder.resolve("old"));
+        Path own = Files.createDirectory(folder.resolve("own"));
         Files.writeString(old.resolve("FORMAT"), "file 2\n");
+        Map<String, String> unit = Map.of("PD_NODE_DEFAULT_DATA_DIR", old.toString());
+        String file = "data-dir = \"" + own + "\"";
 
-        List<String> warnings =
-                start("data-dir = \"own\"", Map.of("PD_NODE_DEFAULT_DATA_DIR", old.toString()))
-                        .warnings();
+        String error = assertInstanceOf(LoadResult.Exit.class, load(file, unit)).stderrText();
+        assertTrue(error.contains("holds no data, but " + old + " does"), error);
 
-        assertEquals(1, warnings.size(), warnings.toString());
-        assertTrue(
-                warnings.get(0).contains("holds no data, but " + old + " does"), warnings.get(0));
+        start("", unit);
+        Files.copy(old.resolve("FORMAT"), own.resolve("FORMAT"));
+        start(file, unit);
+        Files.delete(own.resolve("FORMAT"));
+        Files.move(old, folder.resolve("renamed"));
+        start(file, unit);
     }
 
     @ParameterizedTest

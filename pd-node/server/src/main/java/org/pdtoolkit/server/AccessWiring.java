@@ -14,8 +14,10 @@ import org.pdtoolkit.cluster.access.ServiceMiddlewareStore;
 import org.pdtoolkit.cluster.access.TidbCallers;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.RoleKeys;
+import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.net.auth.TokenService;
 import org.pdtoolkit.net.rest.HttpEndpoints;
+import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.work.Retry;
 import org.pdtoolkit.pdapi.access.Audit;
 import org.pdtoolkit.pdapi.access.AuditLog;
@@ -81,6 +83,7 @@ final class AccessWiring implements Wiring {
                         () -> guard.settings().audit(),
                         SystemClock.INSTANCE::monotonicNanos);
         inForce = RoleKeys.grants(node.config());
+        limitPeerPort(node.config());
         authorizer = new Authorizer(new RolePolicy(inForce), tokens, node.runtime().auth()::local);
         requestRoles =
                 new RequestRoles(
@@ -129,9 +132,11 @@ final class AccessWiring implements Wiring {
         }
         NodeConfig running = node.config();
         if (!config.security().equals(running.security())
+                || !config.peerSecurity().equals(running.peerSecurity())
+                || !config.peerUrls().equals(running.peerUrls())
                 || !config.clientUrls().equals(running.clientUrls())) {
             throw new RejectedException(
-                    "the roles changed together with TLS settings or client-urls, which need a"
+                    "the roles changed together with TLS settings or listen URLs, which need a"
                             + " restart; restart the member instead");
         }
         if (!policy.hasAdmin(node.runtime().auth().local().users())) {
@@ -144,7 +149,17 @@ final class AccessWiring implements Wiring {
     public void reload(NodeConfig config) {
         inForce = RoleKeys.grants(config);
         authorizer.setPolicy(new RolePolicy(inForce));
+        limitPeerPort(config);
         LOG.info("roles reloaded: {}", inForce.isEmpty() ? "off" : inForce);
+    }
+
+    /** The peer port has no roles, and a caller that it accepts can act as a Raft member. */
+    private void limitPeerPort(NodeConfig config) {
+        TlsSettings.peers(node.config())
+                .ifPresent(
+                        files ->
+                                TlsContexts.limitPeerPort(
+                                        files, TlsSettings.peerNamesOfRoles(config)));
     }
 
     @Override

@@ -44,16 +44,14 @@ final class NodeAddresses {
         return TlsSettings.clientPort(config).filter(files -> secure(urls));
     }
 
-    /** Counts the URLs at which other hosts avoid the client certificate that https requires. */
+    /** Counts the URLs at which other hosts avoid the client certificate that cacert requires. */
     static long urlsWithoutCertificate(NodeConfig config) {
         List<List<URI>> options = List.of(config.clientUrls(), config.clientHttpUrls());
-        if (config.security().caCert().isEmpty()
-                || options.stream().noneMatch(NodeAddresses::secure)) {
+        if (config.security().caCert().isEmpty() || !TlsSettings.allowsRemotePlaintext(config)) {
             return 0;
         }
         List<URI> plain =
                 options.stream()
-                        .filter(urls -> !secure(urls) || TlsSettings.allowsRemotePlaintext(config))
                         .flatMap(List::stream)
                         .filter(url -> url.getScheme().equals("http"))
                         .toList();

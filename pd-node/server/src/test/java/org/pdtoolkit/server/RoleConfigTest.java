@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,14 +17,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.RoleKeys;
+import org.pdtoolkit.config.TlsSettings;
+import org.pdtoolkit.net.support.Certificates;
 
 /** Tests that {@code --config-check} finds roles that lock callers out or have no effect. */
 class RoleConfigTest {
     @TempDir private static Path directory;
 
     @BeforeAll
-    static void writeFiles() throws IOException {
+    static void writeFiles() throws Exception {
         RoleCluster.issueCertificates(directory);
+        Files.copy(directory.resolve("tls/ca.pem"), directory.resolve("copy.pem"));
+        Certificates.issue().files(Files.createDirectory(directory.resolve("other")), true);
         Files.writeString(
                 directory.resolve("tls.toml"),
                 """
@@ -67,7 +70,7 @@ class RoleConfigTest {
                     plain | --role-reader=user:a                 | 2 | role-admin is empty
                     plain | --role-admin=cert:a                  | 2 | present no certificates
                     plain | --role-admin=user:a --etcd-only      | 2 | no effect with etcd-only
-                    plain | --role-admin=user:a --proxy=on       | 0 | no effect on a proxy
+                    plain | --role-admin=user:a --proxy=on       | 2 | no effect on a proxy
                     plain | --role-admin=anyone                  | 0 | restrict no caller
                     plain | --role-admin=user:a                  | 0 | names only etcd users
                     plain | --role-admin=user:a                  | 0 | add anyone to role-store
@@ -79,12 +82,42 @@ class RoleConfigTest {
                     tls   | --role-proxy=cert:store              | 2 | could act as an admin
                     tls   | --role-store=,                       | 0 | role-store is empty
                     tls   | --client-cert-allowed-cn=pd1,admin   | 0 | cert:store has a role but
-                    tls   | --peer-cert-allowed-cn=pd1,store     | 0 | through the peer port
+                    tls   | --peer-cert-allowed-cn=pd1,store     | 2 | through the peer port
                     """)
     void configCheckNamesTheMistake(String file, String flags, int code, String message) {
         LoadResult.Exit exit =
                 assertInstanceOf(LoadResult.Exit.class, load(file, flags + " --config-check"));
         assertTrue((exit.stdoutText() + exit.stderrText()).contains(message), exit.toString());
         assertEquals(code, exit.code(), exit.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    pd1 | tls/ca.pem   | pd1 pd2 proxy
+                    pd1 | copy.pem     | pd1 pd2 proxy
+                    pd3 | tls/ca.pem   | refused
+                    pd3 | copy.pem     | refused
+                    pd3 | other/ca.pem | ''
+                    """)
+    void rolesLimitThePeerPortUnlessItHasItsOwnCa(String peer, String ca, String names) {
+        LoadResult result =
+                load(
+                        "tls",
+                        String.join(
+                                " ",
+                                "--peer-cert-allowed-cn= --role-proxy=cert:proxy",
+                                "--peer-cacert=" + directory.resolve(ca),
+                                "--peer-cert=" + directory.resolve("tls/" + peer + ".pem"),
+                                "--peer-key=" + directory.resolve("tls/" + peer + "-key.pem")));
+
+        if (result instanceof LoadResult.Start start) {
+            assertEquals(names, String.join(" ", TlsSettings.peerNamesOfRoles(start.config())));
+        } else {
+            assertEquals("refused", names, result.toString());
+            assertTrue(result.toString().contains("set peer-cert-allowed-cn"), result.toString());
+        }
     }
 }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.access.Role;
+import org.pdtoolkit.member.peer.PeerHttpClient;
 import org.pdtoolkit.net.tls.CommonName;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
@@ -165,6 +166,33 @@ class RolesTest {
             assertFalse(shown.contains("hunter2"), shown);
         }
         assertDenied("invalid prefix", reader.call(list + "/", ""));
+    }
+
+    @Test
+    void thePeerPortFollowsTheRolesWithoutARestart() {
+        assertEquals(List.of("pd3", "proxy"), acceptedByPeerPort());
+        cluster.reload(
+                "pd1",
+                cluster.grants().stream().map(flag -> flag.replace(",cert:pd3", "")).toList());
+        assertEquals(List.of("proxy"), acceptedByPeerPort());
+        cluster.reload("pd1", List.of());
+        assertEquals(List.of("pd3", "proxy", "reader", "store", "stranger"), acceptedByPeerPort());
+    }
+
+    private static List<String> acceptedByPeerPort() {
+        List<String> accepted = new ArrayList<>();
+        for (String name : List.of("pd3", "proxy", "reader", "store", "stranger")) {
+            try {
+                PeerHttpClient.members(
+                        URI.create(cluster.url("pd1-peer")),
+                        TlsContexts.jdkClient(cluster.files(name)).getSocketFactory(),
+                        Await.MILLIS);
+                accepted.add(name);
+            } catch (IOException refused) {
+                continue;
+            }
+        }
+        return accepted;
     }
 
     @Test

@@ -86,6 +86,11 @@ final class ReloadingSslContext {
     private volatile TlsMaterial material;
     private volatile SSLContext context;
 
+    /** The context of the peer port, which may have the same files and rules as the client port. */
+    private volatile SSLContext peerPort;
+
+    private Set<String> peerNames = Set.of();
+
     /** The fingerprints of the certificates that were replaced, the latest first. */
     private volatile List<String> earlier = List.of();
 
@@ -176,6 +181,19 @@ final class ReloadingSslContext {
             endSessions();
         }
         return context;
+    }
+
+    SSLContext currentOfPeerPort() {
+        current();
+        return peerPort;
+    }
+
+    /** Limits later handshakes on the peer port to these common names; empty allows any. */
+    synchronized void limitPeerPort(Set<String> names) {
+        if (!names.equals(peerNames)) {
+            peerNames = names;
+            use(material);
+        }
     }
 
     /** Does not wait for the files, which a hung disk could delay. */
@@ -282,6 +300,7 @@ final class ReloadingSslContext {
         List<X509Certificate> valid = next.anchors(Instant.now());
         boolean known = next.equals(material) && valid.equals(anchors);
         context = next.context(fresh);
+        peerPort = peerNames.isEmpty() ? context : next.context(fresh.limitedTo(peerNames));
         trust = fresh;
         anchors = valid;
         material = next;

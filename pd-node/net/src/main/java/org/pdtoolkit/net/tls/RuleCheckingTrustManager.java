@@ -33,7 +33,10 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
     private final List<X509Certificate> authorities;
 
     /** When the first of the CAs, or of the certificates that were accepted, expires. */
-    private final AtomicLong validUntilMillis = new AtomicLong(Long.MAX_VALUE);
+    private final AtomicLong validUntilMillis;
+
+    /** The common names that roles allow; empty allows any. */
+    private final Set<String> roleNames;
 
     /** The refusal of a client's certificate. */
     static final class RefusedClientException extends CertificateException {
@@ -68,7 +71,23 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
         this.rules = rules;
         this.revoked = revoked;
         this.authorities = authorities;
+        this.validUntilMillis = new AtomicLong(Long.MAX_VALUE);
+        this.roleNames = Set.of();
         watchExpiry(authorities);
+    }
+
+    /** Returns a trust manager that also requires one of these common names. */
+    RuleCheckingTrustManager limitedTo(Set<String> roleNames) {
+        return new RuleCheckingTrustManager(this, roleNames);
+    }
+
+    private RuleCheckingTrustManager(RuleCheckingTrustManager base, Set<String> roleNames) {
+        this.java = base.java;
+        this.rules = base.rules;
+        this.revoked = base.revoked;
+        this.authorities = base.authorities;
+        this.validUntilMillis = base.validUntilMillis;
+        this.roleNames = roleNames;
     }
 
     private void watchExpiry(List<X509Certificate> certificates) {
@@ -135,15 +154,8 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
      * this.
      */
     private void requireAllowed(X509Certificate leaf) throws CertificateException {
-        String name = rules.names().isEmpty() ? "" : CommonName.of(leaf);
-        if (!rules.names().isEmpty() && !rules.names().contains(name)) {
-            throw new CertificateException(
-                    "certificate common name \""
-                            + name
-                            + "\" is not allowed; expected one of "
-                            + rules.names()
-                            + " (cert-allowed-cn)");
-        }
+        requireName(leaf, rules.names(), "cert-allowed-cn");
+        requireName(leaf, roleNames, "role-member and role-proxy, or peer-cert-allowed-cn");
         if (!rules.hosts().isEmpty()) {
             for (String host : rules.hosts()) {
                 if (HostNames.include(leaf, host)) {
@@ -155,6 +167,15 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
                             + rules.hosts()
                             + "; its subject alternative names are "
                             + HostNames.all(leaf));
+        }
+    }
+
+    private static void requireName(X509Certificate leaf, Set<String> names, String option)
+            throws CertificateException {
+        if (!names.isEmpty() && !names.contains(CommonName.of(leaf))) {
+            throw new CertificateException(
+                    "certificate common name \"%s\" is not allowed; expected one of %s (%s)"
+                            .formatted(CommonName.of(leaf), names, option));
         }
     }
 

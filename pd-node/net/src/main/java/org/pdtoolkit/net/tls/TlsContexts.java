@@ -17,6 +17,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -74,7 +75,7 @@ public final class TlsContexts {
      * @param protocols ALPN protocols in order of preference
      */
     public static SslContext clientPort(TlsFiles files, String... protocols) {
-        return server(files, alpn(protocols));
+        return server(files, follow(files)::current, alpn(protocols));
     }
 
     /**
@@ -94,7 +95,13 @@ public final class TlsContexts {
 
     /** Returns the server context for the peer port. */
     public static SslContext peerPort(TlsFiles files) {
-        return server(files, ApplicationProtocolConfig.DISABLED);
+        return server(files, follow(files)::currentOfPeerPort, ApplicationProtocolConfig.DISABLED);
+    }
+
+    /** Limits the open peer port with these files to the common names; none allows any. */
+    public static void limitPeerPort(TlsFiles files, List<String> names) {
+        ReloadingSslContext.inUse(sources(files))
+                .ifPresent(context -> context.limitPeerPort(Set.copyOf(names)));
     }
 
     /** Returns the client context for connections to peer ports. */
@@ -192,9 +199,10 @@ public final class TlsContexts {
                 false);
     }
 
-    private static SslContext server(TlsFiles files, ApplicationProtocolConfig alpn) {
+    private static SslContext server(
+            TlsFiles files, Supplier<SSLContext> current, ApplicationProtocolConfig alpn) {
         return new JdkSslContext(
-                new DelegatingSslContext(follow(files)::current, false, files.rules()),
+                new DelegatingSslContext(current, false, files.rules()),
                 false,
                 files.rules().suites(),
                 IdentityCipherSuiteFilter.INSTANCE,
