@@ -300,7 +300,7 @@ class HotMapTest {
                 200,
                 history("pd2", 30, 90, TABLES.stream().map(HotMapTest::hex).toList()));
         Path bundle = directory.resolve("b.zip");
-        Cli saved = Cli.run("-u", pd2.url(), "debug", "bundle", "--redact", bundle.toString());
+        Cli saved = Cli.run("-u", pd2.url(), "debug", "bundle", bundle.toString());
         String command = "hot map -o table" + HOUR + " ";
         Cli whole = TestBundle.run(bundle, command);
         assertEquals(0, whole.exit(), saved.err() + whole.err());

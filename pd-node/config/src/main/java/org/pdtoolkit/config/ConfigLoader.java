@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.config.CommandLineReader.Flags;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.StorageFormat;
+import org.pdtoolkit.units.Secrets;
 
 /**
  * Loads and validates a {@link NodeConfig}. Flags override the environment, which overrides the
@@ -176,10 +177,10 @@ public final class ConfigLoader {
         }
     }
 
-    /** Escapes the control and format characters of a message that quotes the user's input. */
+    /** Escapes the control characters and hides the passwords of a message that quotes input. */
     private static String printable(String message) {
         return UNPRINTABLE
-                .matcher(message)
+                .matcher(message.contains("@") ? Secrets.hideInUrls(message) : message)
                 .replaceAll(match -> "\\\\u%04x".formatted(match.group().codePointAt(0)));
     }
 

@@ -5,7 +5,8 @@
  * org.pdtoolkit.units.NodeDefaults} has the defaults in which pd-node differs from them. {@link
  * org.pdtoolkit.units.DnsNames} compares host names as Go does, and {@link
  * org.pdtoolkit.units.CertificateChains} follows a certificate to its CA. {@link
- * org.pdtoolkit.units.PrivateKeys} parses a key and matches it with its certificate.
+ * org.pdtoolkit.units.PrivateKeys} parses a key and matches it with its certificate. {@link
+ * org.pdtoolkit.units.Secrets} hides passwords in logs, audit records and bundles.
  *
  * <p>The package depends only on the JDK, so every module of pd-node may use it.
  */

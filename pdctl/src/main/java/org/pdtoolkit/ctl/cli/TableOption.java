@@ -133,7 +133,7 @@ public final class TableOption {
             throw new CtlException(
                     ExitCode.FAILED,
                     "cannot select tables: the keys in this bundle are redacted",
-                    "use a bundle that was collected without --redact");
+                    "use a bundle that was collected with --no-redact");
         }
     }
 

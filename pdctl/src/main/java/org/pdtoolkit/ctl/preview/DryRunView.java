@@ -10,7 +10,7 @@ import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.View;
-import org.pdtoolkit.ctl.text.Secrets;
+import org.pdtoolkit.units.Secrets;
 
 /** The output of {@code --dry-run}: the requests that would have been sent, and their effect. */
 public record DryRunView(List<Request> requests, ChangePreview preview) implements View {

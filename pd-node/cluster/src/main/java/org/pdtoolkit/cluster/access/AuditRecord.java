@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.pdtoolkit.schedule.region.KeySpan;
+import org.pdtoolkit.units.Secrets;
 import org.pdtoolkit.wire.JsonTree;
 
 /**
- * An audited request and its outcome.
+ * An audited request and its outcome. The constructors hide passwords, so that neither the log nor
+ * the store has one.
  *
  * @param status the HTTP status, or a gRPC status's equivalent; 0 if the request is recorded before
  *     it runs
@@ -24,6 +26,10 @@ public record AuditRecord(
         String note,
         ChangeSummary summary,
         String tidb) {
+    public AuditRecord {
+        result = Secrets.hidePasswords(result);
+    }
+
     /** Creates a record without a summary or a TiDB server. */
     public AuditRecord(
             Request request, long status, String result, List<FieldChange> changes, String note) {
@@ -60,13 +66,37 @@ public record AuditRecord(
             String via,
             String method,
             String target,
-            String body) {}
+            String body) {
+        public Request {
+            target = Secrets.hidePasswords(target);
+            body = Secrets.hidePasswords(body);
+        }
+    }
 
     /**
      * A field that the audited request changed. The old and new values are {@link JsonTree} values,
      * or null if the field is absent.
      */
     public record FieldChange(String field, Object before, Object after) {
+        public FieldChange {
+            before = hide(field, before);
+            after = hide(field, after);
+        }
+
+        private static Object hide(String field, Object value) {
+            if (value != null && Secrets.isSecretName(field)) {
+                return Secrets.HIDDEN;
+            }
+            if (value instanceof Map<?, ?> fields) {
+                Map<Object, Object> safe = new LinkedHashMap<>(fields);
+                safe.replaceAll((name, inner) -> hide(String.valueOf(name), inner));
+                return safe;
+            }
+            return value instanceof List<?> items
+                    ? items.stream().map(item -> hide("", item)).toList()
+                    : Secrets.hideInUrls(value);
+        }
+
         /** Returns the stored form, as a {@link JsonTree} value. */
         public Map<String, Object> toJson() {
             Map<String, Object> json = new LinkedHashMap<>();
@@ -106,7 +136,7 @@ public record AuditRecord(
         json.put("result", result);
         json.put("changes", changes.stream().map(FieldChange::toJson).toList());
         if (!summary.text().isEmpty()) {
-            json.put("summary", summary.text());
+            json.put("summary", Secrets.hideInUrls(summary.text()));
             json.put("ranges", summary.ranges().stream().map(AuditRecord::toJson).toList());
         }
         json.put("note", note);

@@ -10,6 +10,8 @@ import java.util.Locale;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.layout.AbstractStringLayout;
+import org.pdtoolkit.pdapi.access.AuditLog;
+import org.pdtoolkit.units.Secrets;
 
 /**
  * Formats each log entry as one line, either as {@code key=value} pairs or as a JSON object. The
@@ -17,7 +19,7 @@ import org.apache.logging.log4j.core.layout.AbstractStringLayout;
  *
  * <p>Messages can contain input from clients and peers, so control characters are always escaped.
  * This prevents forged entries and terminal escape sequences. In text format, a stack trace follows
- * on lines that begin with a tab.
+ * on lines that begin with a tab. The credentials in URLs are hidden.
  *
  * <p>A pattern layout is avoided because parsing a pattern makes Log4j load all its plugins, which
  * takes most of its start-up time.
@@ -64,11 +66,11 @@ final class LineLayout extends AbstractStringLayout {
         line.append(" thread=");
         value(line, event.getThreadName());
         line.append(" msg=");
-        quoted(line, event.getMessage().getFormattedMessage());
+        quoted(line, message(event));
         Throwable thrown = event.getThrown();
         if (thrown != null) {
             line.append(" error=");
-            quoted(line, thrown.toString());
+            quoted(line, Secrets.hideInUrls(thrown.toString()));
             for (String frame : trace(thrown).split("\n")) {
                 line.append('\n');
                 if (forJournal) {
@@ -88,15 +90,21 @@ final class LineLayout extends AbstractStringLayout {
         line.append(",\"thread\":");
         quoted(line, event.getThreadName());
         line.append(",\"msg\":");
-        quoted(line, event.getMessage().getFormattedMessage());
+        quoted(line, message(event));
         Throwable thrown = event.getThrown();
         if (thrown != null) {
             line.append(",\"error\":");
-            quoted(line, thrown.toString());
+            quoted(line, Secrets.hideInUrls(thrown.toString()));
             line.append(",\"stack\":");
             quoted(line, trace(thrown));
         }
         line.append('}');
+    }
+
+    /** An audit record has no passwords, and masking it again could break its JSON. */
+    private static String message(LogEvent event) {
+        String message = event.getMessage().getFormattedMessage();
+        return AuditLog.RECORD.equals(event.getMarker()) ? message : Secrets.hideInUrls(message);
     }
 
     private static String time(LogEvent event) {
@@ -118,7 +126,7 @@ final class LineLayout extends AbstractStringLayout {
     private static String trace(Throwable thrown) {
         StringWriter trace = new StringWriter();
         thrown.printStackTrace(new PrintWriter(trace));
-        return trace.toString();
+        return Secrets.hideInUrls(trace.toString());
     }
 
     /** Appends a value, quoting it only if it is empty or contains special characters. */

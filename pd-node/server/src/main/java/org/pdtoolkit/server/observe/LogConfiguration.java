@@ -18,6 +18,8 @@ import org.apache.logging.log4j.core.config.AbstractConfiguration;
 import org.apache.logging.log4j.core.config.ConfigurationSource;
 import org.apache.logging.log4j.core.config.LoggerConfig;
 import org.apache.logging.log4j.core.layout.AbstractStringLayout;
+import org.apache.logging.log4j.core.lookup.StrMatcher;
+import org.apache.logging.log4j.core.lookup.StrSubstitutor;
 
 /**
  * A Log4j configuration built from the node's settings. Log4j's own configuration files are never
@@ -68,6 +70,12 @@ final class LogConfiguration extends AbstractConfiguration {
         getRootLogger().setLevel(libraryLevel(settings.level()));
     }
 
+    /** Returns a substitutor that finds no variable, so that a path stays as it was written. */
+    @Override
+    public StrSubstitutor getStrSubstitutor() {
+        return new StrSubstitutor().setVariablePrefixMatcher(StrMatcher.noneMatcher());
+    }
+
     /** Returns the queue of standard error, and then that of the log file if there is one. */
     List<LogQueue> queues() {
         return queues;
@@ -102,7 +110,7 @@ final class LogConfiguration extends AbstractConfiguration {
         return RollingFileAppender.newBuilder()
                 .setName("file")
                 .setFileName(file.toString())
-                .setFilePattern(file + ".%i")
+                .setFilePattern(file.toString().replace("%", "%%") + ".%i")
                 .setPolicy(
                         SizeBasedTriggeringPolicy.createPolicy(Long.toString(settings.maxBytes())))
                 .setStrategy(new LogRotation(settings, this))

@@ -3,7 +3,10 @@ package org.pdtoolkit.server.observe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.logging.log4j.core.Appender;
@@ -26,7 +29,7 @@ final class LogFile extends AbstractAppender {
     private Object openedKey;
 
     /**
-     * @param opener creates the file and its directory if they are missing
+     * @param opener opens the existing file
      */
     LogFile(Path path, Supplier<Appender> opener) {
         super("file", null, null, false, null);
@@ -35,7 +38,25 @@ final class LogFile extends AbstractAppender {
         open();
     }
 
+    /** Creates the file with mode 0600, and its directory, unless they exist. */
+    static void create(Path file) throws IOException {
+        if (!Files.isDirectory(file.getParent())) {
+            Files.createDirectories(file.getParent());
+        }
+        Files.newByteChannel(
+                        file,
+                        Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-------")))
+                .close();
+    }
+
     private void open() {
+        try {
+            create(path);
+        } catch (IOException e) {
+            throw new LogFileException(path, e);
+        }
         Appender opened = opener.get();
         if (opened != null) {
             opened.start();

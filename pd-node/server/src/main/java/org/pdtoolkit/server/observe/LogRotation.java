@@ -1,5 +1,6 @@
 package org.pdtoolkit.server.observe;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.NavigableMap;
@@ -9,6 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.Deflater;
 import org.apache.logging.log4j.core.appender.rolling.DefaultRolloverStrategy;
+import org.apache.logging.log4j.core.appender.rolling.RollingFileManager;
+import org.apache.logging.log4j.core.appender.rolling.RolloverDescription;
+import org.apache.logging.log4j.core.appender.rolling.RolloverDescriptionImpl;
+import org.apache.logging.log4j.core.appender.rolling.action.AbstractAction;
 import org.apache.logging.log4j.core.appender.rolling.action.Action;
 import org.apache.logging.log4j.core.appender.rolling.action.DeleteAction;
 import org.apache.logging.log4j.core.appender.rolling.action.IfFileName;
@@ -28,6 +33,7 @@ final class LogRotation extends DefaultRolloverStrategy {
     /** Log4j's index for numbers without a limit. */
     private static final int UNLIMITED = Integer.MIN_VALUE;
 
+    private final Path file;
     private final Path directory;
     private final Pattern rotated;
 
@@ -41,7 +47,8 @@ final class LogRotation extends DefaultRolloverStrategy {
                 settings.maxDays() > 0 ? deleteOld(settings, configuration) : null,
                 true,
                 null);
-        directory = settings.file().toAbsolutePath().getParent();
+        file = settings.file().toAbsolutePath();
+        directory = file.getParent();
         rotated = Pattern.compile(rotatedNames(settings));
     }
 
@@ -59,6 +66,26 @@ final class LogRotation extends DefaultRolloverStrategy {
             DeleteAction.createDeleteAction(
                     directory, false, 1, false, null, old, null, configuration)
         };
+    }
+
+    /** Creates the next file right after the renaming, because Log4j would follow the umask. */
+    @Override
+    public RolloverDescription rollover(RollingFileManager manager) {
+        RolloverDescription plan = super.rollover(manager);
+        if (plan == null) {
+            return null;
+        }
+        Action rename =
+                new AbstractAction() {
+                    @Override
+                    public boolean execute() throws IOException {
+                        boolean renamed = plan.getSynchronous().execute();
+                        LogFile.create(file);
+                        return renamed;
+                    }
+                };
+        return new RolloverDescriptionImpl(
+                plan.getActiveFileName(), plan.getAppend(), rename, plan.getAsynchronous());
     }
 
     @Override

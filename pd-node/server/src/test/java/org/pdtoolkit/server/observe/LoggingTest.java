@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.Level;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LoggingTest {
     private static final long MEBIBYTE = 1 << 20;
@@ -118,6 +122,75 @@ class LoggingTest {
         assertEquals(backups == 0, Files.exists(folder.resolve(name + ".2")));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pd",
+                "%d",
+                "%d{yyyy}",
+                "100%",
+                "%i%%",
+                "${sys:user.name}",
+                "$${env:HOME}",
+                "${x:-y}",
+                "a\\tb"
+            })
+    void aPathStaysTextAndEveryNewFileIsPrivate(String name) throws Exception {
+        for (int backups : new int[] {0, 5}) {
+            Path file = folder.resolve("logs" + backups).resolve(name).resolve(name + ".log");
+            Files.createDirectories(file.getParent());
+            Path old = Files.createFile(Path.of(file + ".4"));
+            Files.setLastModifiedTime(old, FileTime.fromMillis(0));
+            Logging.start(new LogSettings(Level.INFO, false, false, file, 100, 1, backups));
+            for (int i = 0; i < 3; i++) {
+                LogManager.getLogger("org.pdtoolkit.Some").info("x".repeat(100));
+            }
+            Logging.flush();
+            backToStandardError();
+
+            try (Stream<Path> all = Files.walk(folder.resolve("logs" + backups))) {
+                List<Path> files = all.filter(Files::isRegularFile).toList();
+                assertEquals(3, files.size(), files.toString());
+                for (Path one : files) {
+                    assertTrue(
+                            one.toString().matches(Pattern.quote(file.toString()) + "(\\.\\d)?"),
+                            one.toString());
+                    assertEquals("rw-------", mode(one));
+                }
+            }
+        }
+    }
+
+    private static String mode(Path file) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @Test
+    void anExistingFileKeepsItsMode() throws Exception {
+        Path file = Files.createFile(folder.resolve("pd.log"));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        Logging.start(settings(file, 0));
+        LogManager.getLogger("org.pdtoolkit.Some").info("first");
+        Logging.flush();
+
+        assertEquals("rw-r-----", mode(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noEntryHasThePasswordOfAUrl(boolean json) throws Exception {
+        Path file = folder.resolve("pd.log");
+        Logging.start(new LogSettings(Level.INFO, json, false, file, MEBIBYTE, 0, 0));
+        String url = "http://monitor:opensesame@prometheus:9090";
+        LogManager.getLogger("org.pdtoolkit.Some")
+                .warn("cannot reach " + url, new IOException(url, new IOException(url)));
+        Logging.flush();
+
+        String content = Files.readString(file);
+        assertFalse(content.contains("opensesame"), content);
+        assertTrue(content.contains("cannot reach http://***@prometheus:9090"), content);
+    }
+
     @Test
     void saysWhichFileItCannotWrite() {
         Path file = folder.resolve("directory");
@@ -166,6 +239,9 @@ class LoggingTest {
             List<String> lines = Files.readAllLines(file);
             assertEquals(1, lines.size(), lines.toString());
             assertTrue(lines.get(0).contains("after"), lines.get(0));
+            if (!change.equals("replaced")) {
+                assertEquals("rw-------", mode(file));
+            }
         }
         assertEquals(0, Logging.health().droppedLines());
     }

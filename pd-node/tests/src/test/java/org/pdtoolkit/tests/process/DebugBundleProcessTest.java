@@ -163,13 +163,14 @@ class DebugBundleProcessTest {
                         "plain.zip",
                         missing ->
                                 missing.matches(
-                                        "\\s*Missing: no running TiDB.*--tidb\\s+table names\\s*"));
+                                        "\\s*Missing: no running TiDB.*--tidb\\s+table names\\s*"),
+                        "--no-redact");
         assertHasAllParts(plain);
         assertAbsent(secrets, plain);
         assertHasKeys(plain);
         assertReadable("plain.zip");
 
-        UnpackedBundle redacted = collect("redacted.zip", String::isEmpty, "--redact");
+        UnpackedBundle redacted = collect("redacted.zip", String::isEmpty);
         assertHasAllParts(redacted);
         assertAbsent(secrets, redacted);
         assertAbsent(keys, redacted);
@@ -456,7 +457,7 @@ class DebugBundleProcessTest {
         }
     }
 
-    /** Checks that there are keys for {@code --redact} to hide. */
+    /** Checks that there are keys for the redaction to hide. */
     private void assertHasKeys(UnpackedBundle plain) {
         keys.forEach((name, key) -> assertFalse(plain.find(key).isEmpty(), name));
         String splits = plain.find(keys.get("split")).toString();
@@ -565,7 +566,7 @@ class DebugBundleProcessTest {
 
     private String value(String form, String name) {
         if (form == null) {
-            // A word that is not hex, so that --redact does not hide it as a key.
+            // A word that is not hex, so that the redaction does not hide it as a key.
             return secrets.computeIfAbsent(
                     name,
                     any -> "s" + UUID.randomUUID().toString().replace('-', 'x').substring(17));

@@ -86,7 +86,7 @@ class TablesProcessTest {
         do {
             totals = ok("table --sort name" + TOTALS);
             Files.deleteIfExists(bundle);
-            ok("debug bundle " + bundle);
+            ok("debug bundle --no-redact " + bundle);
         } while (!totals.equals(ok("table --sort name" + TOTALS)));
         assertTrue(
                 totals.startsWith(
@@ -106,7 +106,7 @@ class TablesProcessTest {
                         .contains("shop.orders idx_user(500000)"));
 
         Path redacted = directory.resolve("redacted.zip");
-        ok("debug bundle --redact " + redacted);
+        ok("debug bundle " + redacted);
         for (String text : UnpackedBundle.of(redacted).files().values()) {
             assertFalse(text.contains("page_views"), text);
         }

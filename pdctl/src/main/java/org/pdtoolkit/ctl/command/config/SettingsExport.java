@@ -12,7 +12,6 @@ import org.pdtoolkit.ctl.render.SafeText;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.View;
 import org.pdtoolkit.ctl.render.Yaml;
-import org.pdtoolkit.ctl.text.Secrets;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -20,6 +19,7 @@ import org.pdtoolkit.schedule.rule.RuleGroup;
 import org.pdtoolkit.schedule.rule.RuleOwner;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.units.Secrets;
 
 /** A cluster's settings as a file. The same settings give the same bytes, from either program. */
 final class SettingsExport implements View {

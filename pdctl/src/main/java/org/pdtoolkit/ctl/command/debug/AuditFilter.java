@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
-import org.pdtoolkit.ctl.text.Secrets;
+import org.pdtoolkit.units.Secrets;
 
 /**
  * Sanitizes audit records. A request may hold anything, and its result may repeat it, so only

@@ -26,14 +26,15 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.render.SafeText;
-import org.pdtoolkit.ctl.text.Secrets;
 import org.pdtoolkit.ctl.text.Sizes;
+import org.pdtoolkit.units.Secrets;
 
 /** {@code debug bundle}: saves what is needed to investigate a cluster without access to it. */
 public final class DebugCommand {
     private static final String SAVE = "save a bundle";
     private static final String EXAMPLE = "pdctl debug bundle incident.zip";
     private static final String REDACT = "--redact";
+    private static final String NO_REDACT = "--no-redact";
     private static final String FORCE = "--force";
 
     private DebugCommand() {}
@@ -55,28 +56,33 @@ public final class DebugCommand {
                                 .needsCluster()
                                 .schema("debug bundle")
                                 .argument("FILE", "the zip file to create", CompletionSource.FILES)
+                                .flag(NO_REDACT, "keep region keys and table names")
                                 .flag(
                                         REDACT,
-                                        "replace keys by numbers in the same order; omit table"
-                                                + " names")
+                                        "replace keys by numbers in the same order (the default)")
                                 .flag(FORCE, "replace FILE if it exists")
                                 .about(
-                                        "Saves the stores, regions, settings, table names and"
-                                                + " doctor's findings,"
+                                        "Saves the stores, regions, settings and doctor's findings,"
                                                 + " and from each member that responds its history,"
                                                 + " metrics, recent log and thread dump. Works"
                                                 + " without a quorum, and lists what it could not"
                                                 + " get. 'pdctl --bundle FILE' runs commands on the"
                                                 + " result.",
                                         "Passwords, tokens, private keys and the values of clients'"
-                                                + " etcd keys are left out. Addresses, names and"
-                                                + " labels stay, also with --redact. FILE has mode"
+                                                + " etcd keys are left out. Region keys,"
+                                                + " which can contain users' data, are"
+                                                + " replaced by numbers, and table names"
+                                                + " are left out. Addresses, other names"
+                                                + " and labels stay. FILE has mode"
                                                 + " 0600. With roles on, logs, thread dumps and the"
                                                 + " audit log need the role operator.")
-                                .example(EXAMPLE, EXAMPLE + " " + REDACT));
+                                .example(EXAMPLE, EXAMPLE + " " + NO_REDACT));
     }
 
     private static void bundle(Invocation call, CollectedCommands commands) {
+        if (call.flag(REDACT) && call.flag(NO_REDACT)) {
+            throw CtlException.usage(REDACT + " contradicts " + NO_REDACT, "pass only one of them");
+        }
         Path target =
                 AtomicFile.target(UserFiles.expandHome(call, call.argument(0)), SAVE, EXAMPLE);
         requireAbsent(call, target);
@@ -87,7 +93,7 @@ public final class DebugCommand {
             long bytes = Files.size(file.sync());
             requireAbsent(call, target);
             file.commit();
-            call.show(summary(target, bytes, call.flag(REDACT), missing));
+            call.show(summary(target, bytes, !call.flag(NO_REDACT), missing));
         } catch (IOException | UncheckedIOException e) {
             Throwable cause = e instanceof UncheckedIOException ? e.getCause() : e;
             throw new CtlException(
@@ -113,11 +119,11 @@ public final class DebugCommand {
         Contents contents = new Contents(spool);
         ClusterCollector collector = new ClusterCollector(call, commands, contents, progress);
         MemberStates states = collector.collect();
-        if (!call.flag(REDACT) && !call.tidb().isOff()) {
+        if (call.flag(NO_REDACT) && !call.tidb().isOff()) {
             collector.tables(call.tidb());
         }
         BundleOutput output = new BundleOutput(contents, collector.exchanges(), progress);
-        if (call.flag(REDACT)) {
+        if (!call.flag(NO_REDACT)) {
             progress.step("Sorting the keys");
             output.redact();
         }
@@ -128,7 +134,7 @@ public final class DebugCommand {
                         file.stream(),
                         collector.time(),
                         call.settings().endpoints(),
-                        call.flag(REDACT));
+                        !call.flag(NO_REDACT));
         for (MemberStates.Member member : states.members()) {
             Stream<String> urls =
                     Stream.concat(

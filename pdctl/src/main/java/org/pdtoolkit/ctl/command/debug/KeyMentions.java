@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.pdtoolkit.ctl.text.Secrets;
+import org.pdtoolkit.units.Secrets;
 
 /**
  * Finds region keys in free text, by their form or by the words before them. A key need not be a

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.SafeText;
-import org.pdtoolkit.ctl.text.Secrets;
+import org.pdtoolkit.units.Secrets;
 
 /**
  * Sanitizes log lines. pd-node logs requests only in audit records. pd-server logs whole requests,

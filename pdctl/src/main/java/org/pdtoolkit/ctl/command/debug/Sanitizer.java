@@ -19,12 +19,12 @@ import java.util.regex.Pattern;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.render.SafeText;
-import org.pdtoolkit.ctl.text.Secrets;
+import org.pdtoolkit.units.Secrets;
 
 /**
- * Removes secrets, and with {@code --redact} region keys, from the data of a bundle. Where clients
- * choose the content, as in a keyspace's configuration or an audited request, only known fields are
- * kept.
+ * Removes secrets, and without {@code --no-redact} region keys, from the data of a bundle. Where
+ * clients choose the content, as in a keyspace's configuration or an audited request, only known
+ * fields are kept.
  *
  * <p>Not thread-safe.
  */

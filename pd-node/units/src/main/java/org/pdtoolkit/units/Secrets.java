@@ -1,4 +1,4 @@
-package org.pdtoolkit.ctl.text;
+package org.pdtoolkit.units;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +49,13 @@ public final class Secrets {
                             "(?<![^\\s\"])((?>[^\\s\"]*?://)[^\\s\"?]*+\\?)[^\\s\"]+",
                             "$1***"));
 
+    // Quoting differs with each level of nesting, so hide all that follows a name.
+    private static final Rule NAMED =
+            new Rule(
+                    "pass|pwd|secret|token|credential|authorization|key|storage|discovery",
+                    "(?is)(" + NAMES + "\\\\*[\"']? ?[:=] ?|--[\\w-]{0,30}" + NAMES + " ).+",
+                    "$1***");
+
     private static final List<Rule> RULES =
             List.of(
                     new Rule("private key", "(?s)-----BEGIN [A-Z ]{0,30}PRIVATE KEY.*", HIDDEN),
@@ -60,15 +67,7 @@ public final class Secrets {
                                     + "\\w[^\\s\"]*",
                             "$1***"),
                     new Rule("_etcd/registry/", "(_etcd/registry/)[^\\s\"]+", "$1***"),
-                    // Quoting differs with each level of nesting, so hide all that follows a name.
-                    new Rule(
-                            "pass|pwd|secret|token|credential|authorization|key|storage|discovery",
-                            "(?is)("
-                                    + NAMES
-                                    + "\\\\*[\"']? ?[:=] ?|--[\\w-]{0,30}"
-                                    + NAMES
-                                    + " ).+",
-                            "$1***"),
+                    NAMED,
                     // pd-node 0.3.0 logs both values of an overridden option, also of a token.
                     new Rule(" overrides ", "(?s)( overrides .{0,500}?: using ).+", "$1***"),
                     new Rule("bearer |basic ", "\\b(Bearer|Basic) [\\w+/=.-]{8,}", "$1 ***"),
@@ -84,7 +83,17 @@ public final class Secrets {
 
     /** Hides everything in free text that may be a secret. */
     public static String hide(String text) {
-        return apply(RULES, apply(CREDENTIALS, text));
+        return apply(RULES, hideInUrls(text));
+    }
+
+    /** Hides the credentials in each URL of a text, and whatever follows the name of a secret. */
+    public static String hidePasswords(String text) {
+        return apply(List.of(NAMED), hideInUrls(text));
+    }
+
+    /** Hides the user, password and query of each URL in a text. */
+    public static String hideInUrls(String text) {
+        return apply(CREDENTIALS, text);
     }
 
     /** Hides the user, password and query of each URL in a JSON value. */
@@ -97,7 +106,7 @@ public final class Secrets {
         if (json instanceof List<?> items) {
             return items.stream().map(Secrets::hideInUrls).toList();
         }
-        return json instanceof String text ? apply(CREDENTIALS, text) : json;
+        return json instanceof String text ? hideInUrls(text) : json;
     }
 
     private static String apply(List<Rule> rules, String text) {

@@ -1,4 +1,4 @@
-package org.pdtoolkit.ctl.text;
+package org.pdtoolkit.units;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
