@@ -235,7 +235,9 @@ final class ManPages {
         page.text(
                 "Encryption at rest is not supported:"
                         + " security.encryption.data\\-encryption\\-method is rejected unless it"
-                        + " is empty or plaintext. Unknown keys are ignored with a warning.");
+                        + " is empty or plaintext. Unknown keys are ignored with a warning,"
+                        + " except those under [security] and those that resemble a CA, an"
+                        + " allowed name or a role, which are errors.");
         page.section("EXAMPLE");
         page.text(
                 "The packages install /etc/pd-node/pd-node.toml, which lists every key"

@@ -1,9 +1,11 @@
 package org.pdtoolkit.ctl.shell;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.jline.nativ.JLineNativeLoader;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
@@ -108,7 +110,14 @@ public final class Shell {
         // Stop JLine from asking the terminal whether it supports grapheme clusters. A remote
         // terminal may reply after the user has started typing, and the reply would appear in the
         // input line.
-        return TerminalBuilder.builder().system(true).dumb(true).graphemeCluster(false).build();
+        Terminal terminal =
+                TerminalBuilder.builder().system(true).dumb(true).graphemeCluster(false).build();
+        // JLine deletes the library that it has unpacked only on a normal exit.
+        if (JLineNativeLoader.getNativeLibrarySourceUrl() != null) {
+            Files.deleteIfExists(Path.of(JLineNativeLoader.getNativeLibraryPath()));
+            Files.deleteIfExists(Path.of(JLineNativeLoader.getNativeLibraryPath() + ".lck"));
+        }
+        return terminal;
     }
 
     ExitCode loop() {

@@ -85,7 +85,7 @@ class DebugBundleProcessTest {
             reader = ["user:viewer"]
             """;
 
-    /** Requests that carry secrets, each with its expected status. The audit log has them all. */
+    /** Requests that carry secrets, each with its expected status. Each is audited. */
     private static final String SECRET_REQUESTS =
             """
             200 POST v1/config {"metric-storage":"https://prom:<old-url-password>@PD/"}
@@ -97,6 +97,10 @@ class DebugBundleProcessTest {
             200 POST v1/store/1/label {"password":"<store-label>"}
             200 PATCH v2/keyspaces/DEFAULT/config {"config":{"s3":"<keyspace-config>"}}
             """;
+
+    /** The secrets of those requests that the member itself recognizes. */
+    private static final List<String> MASKED =
+            List.of("old-url-password", "url-password", "url-query", "store-label");
 
     /** Each way to give PD a region key. */
     private static final String KEY_REQUESTS =
@@ -298,11 +302,14 @@ class DebugBundleProcessTest {
         sendAll(SECRET_REQUESTS);
         secrets.forEach(
                 (name, secret) -> {
-                    if (!before.contains(name)) {
+                    if (!before.contains(name) && !MASKED.contains(name)) {
                         Await.value(name, () -> get("v1/audit"), audit -> audit.contains(secret));
                         Await.value(name, () -> log("pd1"), log -> log.contains(secret));
                     }
                 });
+        for (String name : MASKED) {
+            assertFalse((get("v1/audit") + log("pd1")).contains(secrets.get(name)), name);
+        }
         String config = get("v1/config");
         for (String name : List.of("url-password", "url-query", "push-password")) {
             assertTrue(config.contains(secrets.get(name)), name);
