@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.shell;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -66,7 +67,7 @@ class TerminalTest {
         List<String> words = new ArrayList<>(List.of("env", "HOME=" + home));
         words.addAll(List.of("TERM=" + term, "PAGER=cat"));
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.addAll(List.of("-XX:TieredStopAtLevel=1", "-cp"));
+        words.addAll(List.of("-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + home, "-cp"));
         words.add(System.getProperty("java.class.path"));
         words.addAll(List.of("org.pdtoolkit.ctl.Main", "-u", pd.url()));
         words.addAll(List.of(command));
@@ -126,6 +127,13 @@ class TerminalTest {
         List<String> words = new ArrayList<>(List.of("send-keys"));
         words.addAll(List.of(keys));
         tmux(words.toArray(new String[0]));
+    }
+
+    @Test
+    void anOpenShellHasNoLibraryFileThatSigkillCouldLeaveBehind() {
+        assertEquals(
+                List.of(),
+                List.of(home.toFile().list((folder, name) -> name.contains("jlinenative"))));
     }
 
     @Test

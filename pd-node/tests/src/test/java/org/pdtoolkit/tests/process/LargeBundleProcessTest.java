@@ -56,6 +56,7 @@ class LargeBundleProcessTest {
                                         "debug",
                                         "bundle",
                                         file,
+                                        "--no-redact",
                                         "--force"));
                         return !TransientErrors.matches(saved.get());
                     });
