@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import org.pdtoolkit.config.CommandLineReader.Flags;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.StorageFormat;
+import org.pdtoolkit.units.Secrets;
 
 /**
  * Loads and validates a {@link NodeConfig}. Flags override the environment, which overrides the
@@ -111,7 +112,7 @@ public final class ConfigLoader {
         unsupported.addAll(rules.unsupported());
         List<String> warnings = new ArrayList<>(sources.warnings());
         warnings.addAll(rules.warnings());
-        checkAbandonedData(config, warnings);
+        checkAbandonedData(config);
 
         if (!config.clusterSettings().isEmpty()) {
             checkClusterSettings(config, check, warnings);
@@ -158,28 +159,28 @@ public final class ConfigLoader {
         }
     }
 
-    /** Warns if the member is about to start empty although the unit's directory holds data. */
-    private void checkAbandonedData(NodeConfig config, List<String> warnings) {
-        sources.defaultFromEnvironment(ConfigSchema.DATA_DIR)
-                .filter(
-                        other ->
-                                !other.isEmpty() && !invalidOptions.contains(ConfigSchema.DATA_DIR))
-                .filter(other -> !hasData(config.dataDir()) && hasData(Path.of(other)))
-                .ifPresent(
-                        other ->
-                                warnings.add(
-                                        ("%s is %s, which holds no data, but %s does;"
-                                                        + " remove the setting to use that data")
-                                                .formatted(
-                                                        sources.origin(ConfigSchema.DATA_DIR),
-                                                        config.dataDir(),
-                                                        other)));
+    /** Refuses to start empty while the unit's directory holds data. */
+    private void checkAbandonedData(NodeConfig config) {
+        String other = sources.defaultFromEnvironment(ConfigSchema.DATA_DIR).orElse("");
+        if (!other.isEmpty()
+                && !invalidOptions.contains(ConfigSchema.DATA_DIR)
+                && Files.isReadable(Path.of(other))
+                && hasData(Path.of(other))
+                && !hasData(config.dataDir())) {
+            problems.add(
+                    ("%1$s is %2$s, which holds no data, but %3$s does; remove the"
+                                    + " setting to use that data, or rename %3$s to start empty")
+                            .formatted(
+                                    sources.origin(ConfigSchema.DATA_DIR),
+                                    config.dataDir(),
+                                    other));
+        }
     }
 
-    /** Escapes the control and format characters of a message that quotes the user's input. */
+    /** Escapes the control characters and hides the passwords of a message that quotes input. */
     private static String printable(String message) {
         return UNPRINTABLE
-                .matcher(message)
+                .matcher(message.contains("@") ? Secrets.hideInUrls(message) : message)
                 .replaceAll(match -> "\\\\u%04x".formatted(match.group().codePointAt(0)));
     }
 

@@ -493,10 +493,13 @@ public final class ConfigSchema {
     public static final ConfigKey<Path> CACERT =
             key("cacert", ConfigType.path("FILE"), Group.SECURITY)
                     .alias("trusted-ca-file", "ca-file")
+                    .inFile("trusted-ca-file")
                     .inFile("security.cacert-path")
                     .doc(
                             "PEM file with the CA certificates that verify clients and"
-                                    + " peers. If set, both must present a certificate. Renewed"
+                                    + " peers. If set, both must present a certificate."
+                                    + " Under the name trusted-ca-file, the peer URLs may"
+                                    + " use http. Renewed"
                                     + " CA, certificate and key files are reloaded without a"
                                     + " restart.")
                     .register(LIST::add);
@@ -548,6 +551,14 @@ public final class ConfigSchema {
                                     + " client's certificate as its user name. Requires cacert.")
                     .register(LIST::add);
 
+    static final ConfigKey<Boolean> PEER_CLIENT_CERT_AUTH =
+            key("peer-client-cert-auth", ConfigType.bool(), Group.SECURITY)
+                    .defaults("false")
+                    .doc(
+                            "Refuse to start unless peers must present a certificate, as"
+                                    + " they must once a CA is set.")
+                    .register(LIST::add);
+
     static {
         LIST.addAll(TlsKeys.ROWS);
         LIST.addAll(RoleKeys.ROWS);
@@ -581,8 +592,10 @@ public final class ConfigSchema {
 
     public static final ConfigKey<String> CORS =
             key("cors", ConfigType.text("ORIGIN[,ORIGIN...]"), Group.SECURITY)
-                    .defaults("*")
-                    .doc("Origins allowed to make cross-origin (CORS) requests; * allows all.")
+                    .doc(
+                            "Origins of the web pages that may use the HTTP API and its"
+                                    + " WebSockets; * allows all. A request with any other"
+                                    + " Origin than these and the node's own URLs is refused.")
                     .register(LIST::add);
 
     public static final ConfigKey<String> HOST_WHITELIST =

@@ -85,7 +85,7 @@ class DebugBundleProcessTest {
             reader = ["user:viewer"]
             """;
 
-    /** Requests that carry secrets, each with its expected status. The audit log has them all. */
+    /** Requests that carry secrets, each with its expected status. Each is audited. */
     private static final String SECRET_REQUESTS =
             """
             200 POST v1/config {"metric-storage":"https://prom:<old-url-password>@PD/"}
@@ -97,6 +97,10 @@ class DebugBundleProcessTest {
             200 POST v1/store/1/label {"password":"<store-label>"}
             200 PATCH v2/keyspaces/DEFAULT/config {"config":{"s3":"<keyspace-config>"}}
             """;
+
+    /** The secrets of those requests that the member itself recognizes. */
+    private static final List<String> MASKED =
+            List.of("old-url-password", "url-password", "url-query", "store-label");
 
     /** Each way to give PD a region key. */
     private static final String KEY_REQUESTS =
@@ -163,13 +167,14 @@ class DebugBundleProcessTest {
                         "plain.zip",
                         missing ->
                                 missing.matches(
-                                        "\\s*Missing: no running TiDB.*--tidb\\s+table names\\s*"));
+                                        "\\s*Missing: no running TiDB.*--tidb\\s+table names\\s*"),
+                        "--no-redact");
         assertHasAllParts(plain);
         assertAbsent(secrets, plain);
         assertHasKeys(plain);
         assertReadable("plain.zip");
 
-        UnpackedBundle redacted = collect("redacted.zip", String::isEmpty, "--redact");
+        UnpackedBundle redacted = collect("redacted.zip", String::isEmpty);
         assertHasAllParts(redacted);
         assertAbsent(secrets, redacted);
         assertAbsent(keys, redacted);
@@ -297,11 +302,14 @@ class DebugBundleProcessTest {
         sendAll(SECRET_REQUESTS);
         secrets.forEach(
                 (name, secret) -> {
-                    if (!before.contains(name)) {
+                    if (!before.contains(name) && !MASKED.contains(name)) {
                         Await.value(name, () -> get("v1/audit"), audit -> audit.contains(secret));
                         Await.value(name, () -> log("pd1"), log -> log.contains(secret));
                     }
                 });
+        for (String name : MASKED) {
+            assertFalse((get("v1/audit") + log("pd1")).contains(secrets.get(name)), name);
+        }
         String config = get("v1/config");
         for (String name : List.of("url-password", "url-query", "push-password")) {
             assertTrue(config.contains(secrets.get(name)), name);
@@ -456,7 +464,7 @@ class DebugBundleProcessTest {
         }
     }
 
-    /** Checks that there are keys for {@code --redact} to hide. */
+    /** Checks that there are keys for the redaction to hide. */
     private void assertHasKeys(UnpackedBundle plain) {
         keys.forEach((name, key) -> assertFalse(plain.find(key).isEmpty(), name));
         String splits = plain.find(keys.get("split")).toString();
@@ -565,7 +573,7 @@ class DebugBundleProcessTest {
 
     private String value(String form, String name) {
         if (form == null) {
-            // A word that is not hex, so that --redact does not hide it as a key.
+            // A word that is not hex, so that the redaction does not hide it as a key.
             return secrets.computeIfAbsent(
                     name,
                     any -> "s" + UUID.randomUUID().toString().replace('-', 'x').substring(17));
