@@ -43,8 +43,8 @@ final class StorageManPage extends CommandManPage {
                         + " a copy only if the member has not run since the copy was made. An"
                         + " older copy lacks votes and log entries that the other members rely"
                         + " on; instead, run repair with \\-\\-force. In a one\\-member cluster"
-                        + " you can start an older copy, but"
-                        + " later writes are lost and timestamps may repeat.");
+                        + " you can start an older copy, but later writes are lost; add"
+                        + " \\-\\-force\\-new\\-cluster, so that nothing goes back in time.");
         line(".SH PLUGINS");
         text(
                 "Every command also finds the backends in the plugin directory and on"
