@@ -136,7 +136,7 @@ public final class ConfigSchema {
                     .defaults("false")
                     .doc(
                             "Restart as a one-member cluster after a permanent loss of quorum."
-                                    + " Refused if it reaches a member with a leader or newer writes."
+                                    + " Refused beside a member with a leader or newer writes."
                                     + " Stop all other members first. Keeps this member's data;"
                                     + " writes that it never received are lost. Ids and revisions"
                                     + " jump to 16-digit values, timestamps continue 10 minutes"

@@ -128,9 +128,17 @@ final class ForeignPeers {
             }
         } else if (!outlived.equals(id)) {
             removal.onSuperseded("holds data that was replaced by " + met);
-        } else {
+        } else if (!hasOutage(now) && anyPeerHasOutlived(peer.stamp())) {
+            // The cluster has kept serving through this member's restart. After a stop of all
+            // members no peer says so, because the administrator may have kept the restore.
             state.updateStamp(stamp -> stamp.withOutlived(successor.id()));
         }
+    }
+
+    private boolean anyPeerHasOutlived(HistoryStamp restore) {
+        return membership.members().stream()
+                .map(member -> state.peerStamp(member.id()))
+                .anyMatch(stamp -> stamp != null && stamp.hasOutlived(restore));
     }
 
     private boolean hasOutage(long now) {
@@ -142,8 +150,11 @@ final class ForeignPeers {
     void poll() {
         String unsaved;
         synchronized (this) {
+            long now = context.now();
+            if (hasOutage(now) && state.stamp().outlivedId() != 0) {
+                state.updateStamp(stamp -> stamp.withOutlived(0));
+            }
             if (state.softState().leader() != 0) {
-                long now = context.now();
                 if (hasOutage(now)) {
                     ledSinceMillis = context.environment().wallMillis();
                 }

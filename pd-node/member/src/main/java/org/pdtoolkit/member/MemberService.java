@@ -313,16 +313,20 @@ final class MemberService implements MemberChanges {
         if (id != self && network.connectedMillis(id) < 0) {
             return null;
         }
-        // A leader that removes itself needs the rest to elect a successor. The connection to a
-        // member that hangs stays open for seconds, so only its responses count.
-        if (id == self && state.leading() && responding(left) < quorum(left.size())) {
+        // The connection to a member that hangs stays open for seconds, so the leader counts
+        // responses. A new one has not counted yet, and must still remove its predecessor.
+        long election = context.options().electionTimeoutMillis() * 1_000_000L;
+        boolean counted = id == self || state.hadLeaderAt(context.now() - election);
+        if (state.leading() && counted && responding(left) < quorum(left.size())) {
             return KvError.UNHEALTHY;
         }
         return healthy(voters) - 1 < quorum(voters.size() - 1) ? KvError.UNHEALTHY : null;
     }
 
     private long responding(List<Member> members) {
-        return members.stream().filter(m -> state.activePeers().contains(m.id())).count();
+        return members.stream()
+                .filter(m -> m.id() == self || state.activePeers().contains(m.id()))
+                .count();
     }
 
     private KvError checkPromote(long id) {

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -184,6 +185,17 @@ class HistoryTest {
         assertTrue(
                 cluster.node(stray).machine().revision() > first.startedMillis() * 2_000,
                 "the first leader has skipped the revisions of the old cluster");
+
+        // The administrator keeps the restore, and an old member returns by accident.
+        stop(
+                Stream.of("m1", "m2", "m3")
+                        .filter(name -> !name.equals(stray))
+                        .toArray(String[]::new));
+        cluster.await(() -> restored.rival().isEmpty());
+        start(follower);
+        awaitRefusal(follower, Refusal.WRONG_CLUSTER);
+        TestCluster.put(cluster.node(stray), "kept", "value");
+        assertEquals(Optional.empty(), restored.rival());
     }
 
     @ParameterizedTest

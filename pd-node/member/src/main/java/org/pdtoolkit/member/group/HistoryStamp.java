@@ -14,7 +14,8 @@ import org.pdtoolkit.kv.group.History.Origin;
  * @param joining whether the member was added to a running cluster and has no history yet
  * @param proposedId the id in the log entry that begins the history, committed or not; 0 if none
  * @param proposedTerm the term of that entry
- * @param outlivedId the id of a restore that began while the member's cluster was serving, or 0
+ * @param outlivedId the id of a restore that began while the member's cluster was serving, as long
+ *     as it has no outage; otherwise 0
  */
 public record HistoryStamp(
         Lineage lineage,

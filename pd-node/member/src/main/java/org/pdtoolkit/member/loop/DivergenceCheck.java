@@ -109,8 +109,9 @@ final class DivergenceCheck {
     boolean admits(Message message, EntryProof proof) {
         long peer = message.from();
         long index = conflictsWith(proof) ? proof.index() : conflictIn(message);
-        if (index != 0 && proof.overrules()) {
-            throw LostDataException.diverged(apply.nameOf(peer), index);
+        // If this member has compacted the entry, the leader's finding must do.
+        if (proof.overrules() && (index != 0 || isCompacted(proof.index()))) {
+            throw LostDataException.diverged(apply.nameOf(peer), proof.index());
         }
         if (index != 0) {
             onConflict(peer, index, proof);
@@ -171,7 +172,15 @@ final class DivergenceCheck {
     /** Returns whether the log ends before the entry, or is known to have one of another term. */
     private boolean lacks(EntryProof proof) {
         long term = raft.termAt(proof.index());
-        return proof.index() > raft.lastIndex() || (term != 0 && term != proof.term());
+        if (term != 0) {
+            return term != proof.term();
+        }
+        // Terms never decrease along the log, which bounds those of the compacted entries.
+        return proof.index() > raft.lastIndex() || proof.term() > raft.termAt(raft.committed());
+    }
+
+    private boolean isCompacted(long index) {
+        return index <= raft.lastIndex() && raft.entry(index).isEmpty();
     }
 
     /** Returns whether the log has an entry with this index and term, but with other content. */
@@ -243,17 +252,21 @@ final class DivergenceCheck {
                 && !message.reject();
     }
 
-    /** Leaves the election to a peer with committed entries that the other voters may have lost. */
+    /**
+     * Leaves the election to a peer with committed entries that the other voters may have lost,
+     * provided that this member would vote for it.
+     */
     private boolean mayWin() {
         for (Map.Entry<Long, Received> peer : missing.entrySet()) {
-            if (lacks(peer.getValue().proof())) {
+            EntryProof entry = peer.getValue().proof();
+            if (lacks(entry) && entry.term() >= raft.termAt(raft.lastIndex())) {
                 if (context.now() - warnedNanos >= evidenceNanos) {
                     warnedNanos = context.now();
                     LOG.info(
                             "not counting votes while a peer with more committed entries runs:"
                                     + " peer={} index={}",
                             apply.nameOf(peer.getKey()),
-                            peer.getValue().proof().index());
+                            entry.index());
                 }
                 return false;
             }

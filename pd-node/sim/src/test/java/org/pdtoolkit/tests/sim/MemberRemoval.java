@@ -22,7 +22,7 @@ final class MemberRemoval implements Scenario {
         ONLY_A_LEARNER_KNOWS(2, MemberRemoval::onlyALearnerKnows),
         /** The removed leader's request to take over is lost, but its later heartbeats arrive. */
         FAILED_TRANSFER(3, MemberRemoval::failedTransfer),
-        /** A follower hangs with open connections, so the leader must not remove itself. */
+        /** A follower hangs with open connections, so no other voter may be removed. */
         HUNG_FOLLOWER(3, MemberRemoval::hungFollower),
         /** The removed member reaches only a voter that its stale list has as a learner. */
         STALE_LIST(3, MemberRemoval::staleList);
@@ -112,11 +112,12 @@ final class MemberRemoval implements Scenario {
         other.pause(LONG_CUT);
         // As long as a handover to it takes to fail. A quorum check may count it once more.
         world.runFor(3 * World.SECOND);
-        removeLeader();
+        Node removed = world.any(cluster.nodes.stream().filter(node -> node != other).toList());
+        leader.arrive(() -> leader.runtime().members().remove(removed.memberId()));
         world.runFor(World.SECOND);
         world.check(
                 leader.runtime().consensus().members().size() == fault.voters,
-                "the leader's removal costs the quorum");
+                "a removal costs the quorum");
     }
 
     private void staleList() {
