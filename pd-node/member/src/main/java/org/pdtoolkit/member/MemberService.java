@@ -189,9 +189,22 @@ final class MemberService implements MemberChanges {
 
     @Override
     public CompletableFuture<Boolean> handOverBeforeRemoval(long id) {
-        return id == self && mayHandOver() && checkRemove(id) == null
-                ? handover.beforeRemoval().handle((done, failure) -> failure == null)
-                : CompletableFuture.completedFuture(false);
+        if (id != self || !mayHandOver() || checkRemove(id) != null) {
+            return CompletableFuture.completedFuture(false);
+        }
+        // Ask first: a failed transfer ends the term, and only a leader can ask.
+        return hasQuorumWithout(id)
+                .thenCompose(
+                        quorum -> quorum ? handover.beforeRemoval() : refused(KvError.UNHEALTHY))
+                .handle((done, failure) -> failure == null || !state.leading());
+    }
+
+    /** The connection to a member that hangs stays open for seconds, so the leader also asks. */
+    private CompletableFuture<Boolean> hasQuorumWithout(long id) {
+        Member member = membership.find(id);
+        return rules.strict() && state.leading() && member != null && !member.learner()
+                ? consensus.hasQuorumWithout(id)
+                : CompletableFuture.completedFuture(true);
     }
 
     @Override
@@ -201,7 +214,12 @@ final class MemberService implements MemberChanges {
             return refused(refusal);
         }
         Member before = membership.find(id);
-        return change(ChangeType.REMOVE_NODE, id, null)
+        return hasQuorumWithout(id)
+                .thenCompose(
+                        quorum ->
+                                quorum
+                                        ? change(ChangeType.REMOVE_NODE, id, null)
+                                        : refused(KvError.UNHEALTHY))
                 .thenApply(changed -> new Changed(before, changed.members()));
     }
 
@@ -313,20 +331,7 @@ final class MemberService implements MemberChanges {
         if (id != self && network.connectedMillis(id) < 0) {
             return null;
         }
-        // The connection to a member that hangs stays open for seconds, so the leader counts
-        // responses. A new one has not counted yet, and must still remove its predecessor.
-        long election = context.options().electionTimeoutMillis() * 1_000_000L;
-        boolean counted = id == self || state.hadLeaderAt(context.now() - election);
-        if (state.leading() && counted && responding(left) < quorum(left.size())) {
-            return KvError.UNHEALTHY;
-        }
         return healthy(voters) - 1 < quorum(voters.size() - 1) ? KvError.UNHEALTHY : null;
-    }
-
-    private long responding(List<Member> members) {
-        return members.stream()
-                .filter(m -> m.id() == self || state.activePeers().contains(m.id()))
-                .count();
     }
 
     private KvError checkPromote(long id) {

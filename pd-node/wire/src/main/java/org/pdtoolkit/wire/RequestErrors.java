@@ -74,7 +74,7 @@ public enum RequestErrors implements ErrorRow {
     RECOVERY_NO_SURVIVOR(
             "PD-1998",
             refused(500).named(Hints.RECOVERY),
-            "the recovery would leave no TiKV store that is Up",
+            "the recovery would leave no TiKV store that is Up and sends heartbeats",
             "check the network between PD and the stores. If all of them are"
                     + " lost, start an empty TiKV store first; to keep an Offline store,"
                     + " run 'pdctl store cancel-delete'"),

@@ -65,7 +65,7 @@ public record DryRunView(List<Request> requests, ChangePreview preview) implemen
         tree.put("would", request.what());
         tree.put("method", request.method());
         tree.put("path", request.path());
-        tree.put("body", Secrets.hideInUrls(request.body()));
+        tree.put("body", request.body() == null ? null : Secrets.hideInUrls(request.body()));
         return tree;
     }
 }

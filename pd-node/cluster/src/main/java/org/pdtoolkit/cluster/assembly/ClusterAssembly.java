@@ -112,7 +112,7 @@ public final class ClusterAssembly {
         replication =
                 new ReplicationMode(cluster, placement, readers.replication(), clock::wallMillis);
         persister = new SchedulingPersister(cluster, stores);
-        surplus = new SurplusHold(placement, cluster);
+        surplus = new SurplusHold(placement, cluster, clock::wallMillis);
         placement.setClusterService(cluster);
     }
 

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KvException;
+import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
 
@@ -61,7 +62,7 @@ public final class ServiceSafePoints {
         List<Barrier> services = new ArrayList<>(state.barriers().values());
         services.removeIf(barrier -> barrier.id().equals(GcRules.GC_WORKER));
         services.add(new Barrier(GcRules.GC_WORKER, state.txnSafePoint(), Barrier.NEVER));
-        GcTime now = safePoints.now();
+        GcTime now = timeOfListing();
         long minTs = state.txnSafePoint();
         for (Barrier service : services) {
             if (!service.expired(now) && Long.compareUnsigned(service.ts(), minTs) < 0) {
@@ -69,6 +70,15 @@ public final class ServiceSafePoints {
             }
         }
         return new Listing(services, minTs, state.gcSafePoint(), held);
+    }
+
+    /** A follower does not know the timestamps, so it lists no barrier as expired. */
+    private GcTime timeOfListing() {
+        try {
+            return safePoints.now();
+        } catch (PlacementException notLeader) {
+            return GcTime.at(0);
+        }
     }
 
     /**

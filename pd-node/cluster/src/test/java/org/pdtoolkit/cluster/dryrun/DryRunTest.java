@@ -115,6 +115,7 @@ class DryRunTest {
         Request request = new Request(Set.of(2L, 3L), false, 1_000, 0, false);
         assertThrows(CompletionException.class, () -> run.startRecovery(request).join());
         cluster.scheduling.cluster().now(60_000);
+        cluster.scheduling.storeHeartbeat(1, StoreStats.ofSpace(1L << 40, 1L << 39, 0));
 
         run.startRecovery(request).join();
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -181,19 +182,20 @@ class GcHoldTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void surplusPeersStayUntilTheHoldEnds(boolean released) {
+    @ValueSource(strings = {"released", "collected", "no GC for a day"})
+    void surplusPeersStayUntilTheHoldEnds(String end) {
         Bytes record = new Recovery(Recovery.Cause.RESTORE, 1, NOW, LEAD, 0, 500, 0).encode();
         kv.with(MemoryKv.ROOT + KeyPath.RECOVERED, record.toUtf8());
         cluster.with(KeyPath.RECOVERED, record);
-        SurplusHold surplus = new SurplusHold(kv, cluster);
+        AtomicLong clock = new AtomicLong(NOW + SurplusHold.MILLIS_MAX - 1);
+        SurplusHold surplus = new SurplusHold(kv, cluster, clock::get);
         surplus.releaseAfterGcHold().join();
         assertEquals(500, cluster.scheduling.cluster().keepSurplusBelow());
 
-        if (released) {
-            holds.release(true).join();
-        } else {
-            collect(SHARED, END);
+        switch (end) {
+            case "released" -> holds.release(true).join();
+            case "collected" -> collect(SHARED, END);
+            default -> clock.incrementAndGet();
         }
         surplus.releaseAfterGcHold().join();
         assertEquals(0, cluster.scheduling.cluster().keepSurplusBelow());

@@ -129,6 +129,7 @@ class NewLeaderEvidenceTest {
     }
 
     private CompletableFuture<Void> recoverWithout(long id) {
+        heartbeat(1, 4, false);
         return new RecoveryRequests(cluster, stores, () -> 1)
                 .start(new UnsafeRecovery.Request(Set.of(id), false, 600_000, 0, false));
     }
@@ -167,6 +168,7 @@ class NewLeaderEvidenceTest {
         assertEquals(RequestErrors.RECOVERY_STORE_CONNECTED, refusal(recoverWithout(3)));
 
         waitForSilence();
+        heartbeat(1, 4, false);
         new RecoveryRequests(cluster, stores, () -> 1)
                 .start(new UnsafeRecovery.Request(Set.of(), true, 600_000, 0, false))
                 .join();
@@ -174,10 +176,11 @@ class NewLeaderEvidenceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"failed", "tiflash", "tiflash_compute", "Offline", "Tombstone"})
+    @ValueSource(
+            strings = {"failed", "silent", "tiflash", "tiflash_compute", "Offline", "Tombstone"})
     void aRecoveryNeedsATikvStoreThatRemainsUp(String fourth) {
         switch (fourth) {
-            case "failed" -> {}
+            case "failed", "silent" -> {}
             case "Offline", "Tombstone" -> load(store(4).setState(StoreState.valueOf(fourth)));
             default ->
                     load(
@@ -187,6 +190,9 @@ class NewLeaderEvidenceTest {
                                                     .setValue(fourth)));
         }
         waitForSilence();
+        if (fourth.startsWith("tiflash") || fourth.equals("Offline")) {
+            heartbeat(4, 4, false);
+        }
         Set<Long> lost = fourth.equals("failed") ? Set.of(1L, 2L, 3L, 4L) : Set.of(1L, 2L, 3L);
         RecoveryRequests recovery = new RecoveryRequests(cluster, stores, () -> 1);
         UnsafeRecovery.Request named = new UnsafeRecovery.Request(lost, false, 600_000, 0, false);
@@ -199,6 +205,7 @@ class NewLeaderEvidenceTest {
         assertEquals(RequestErrors.RECOVERY_NO_SURVIVOR, refusal(recovery.start(detect)));
 
         load(store(5));
+        heartbeat(5, 0, false);
         recovery.start(named).join();
     }
 

@@ -2,6 +2,7 @@ package org.pdtoolkit.etcdapi.grpc;
 
 import io.grpc.Channel;
 import io.grpc.Context;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
@@ -98,9 +99,9 @@ final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
     }
 
     /**
-     * Asks the leader first if the member to remove is the leader, which must hand over, or is this
-     * member, which could not audit the result. If the leader declines for any reason, such as
-     * having handed over, this member proposes the removal itself.
+     * Asks the leader first: it may have to hand over, it knows which members respond, and a member
+     * that removes itself could not audit the result. If the leader declines for another reason
+     * than the cluster's health, such as having handed over, this member proposes the removal.
      */
     private CompletableFuture<MemberRemoveResponse> remove(MemberRemoveRequest request) {
         long id = request.getID();
@@ -108,15 +109,23 @@ final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
         if (leader != consensus.memberId() && ForwardedCallInterceptor.isForwarded()) {
             return CompletableFuture.failedFuture(new KvException(KvError.NOT_LEADER));
         }
-        if (!members.plansHandovers() || (id != leader && id != consensus.memberId())) {
+        if (!members.plansHandovers()) {
             return removeHere(id);
         }
         return toLeader.otherLeader()
                 .map(
                         channel ->
                                 removeAt(channel, request)
-                                        .exceptionallyCompose(e -> removeHere(id)))
+                                        .exceptionallyCompose(e -> afterRefusal(id, e)))
                 .orElseGet(() -> removeHere(id));
+    }
+
+    private CompletableFuture<MemberRemoveResponse> afterRefusal(long id, Throwable failure) {
+        KvException unhealthy = new KvException(KvError.UNHEALTHY);
+        String text = EtcdErrors.status(unhealthy).getDescription();
+        return text.equals(Status.fromThrowable(failure).getDescription())
+                ? CompletableFuture.failedFuture(unhealthy)
+                : removeHere(id);
     }
 
     private static CompletableFuture<MemberRemoveResponse> removeAt(

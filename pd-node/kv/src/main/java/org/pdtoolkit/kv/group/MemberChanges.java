@@ -42,7 +42,7 @@ public interface MemberChanges {
      * Hands over the leadership if {@code id} is this member, it leads and it may be removed. Never
      * fails: a leader that cannot hand over removes itself, if the others have a quorum without it.
      *
-     * @return whether this member has handed over, so that the next leader should remove it
+     * @return whether this member no longer leads, so that the next leader should remove it
      */
     default CompletableFuture<Boolean> handOverBeforeRemoval(long id) {
         return CompletableFuture.completedFuture(false);

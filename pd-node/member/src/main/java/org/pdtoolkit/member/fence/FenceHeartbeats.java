@@ -1,10 +1,12 @@
 package org.pdtoolkit.member.fence;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.Fence;
 import org.pdtoolkit.member.group.GroupState;
@@ -55,6 +57,11 @@ public final class FenceHeartbeats {
     private long grownNanos = Long.MIN_VALUE;
 
     private long earlierFenceNanos = Long.MAX_VALUE;
+
+    /** A question of {@link #hasQuorumWithout} that waits for responses. */
+    private record Poll(List<Long> voters, long sentNanos, CompletableFuture<Boolean> result) {}
+
+    private final List<Poll> polls = new ArrayList<>();
 
     private long term;
     private ConfState members = ConfState.EMPTY;
@@ -169,6 +176,25 @@ public final class FenceHeartbeats {
     }
 
     /**
+     * Sends a heartbeat, and returns whether a majority of the voters except {@code excluded}
+     * responds to it, or to a later one, within an election timeout. Call on the leader.
+     */
+    public synchronized CompletableFuture<Boolean> hasQuorumWithout(long excluded) {
+        List<Long> rest = members.voters().stream().filter(id -> id != excluded).toList();
+        if (rest.isEmpty() || rest.equals(List.of(self))) {
+            return CompletableFuture.completedFuture(true);
+        }
+        Poll poll = new Poll(rest, context.now(), new CompletableFuture<>());
+        polls.removeIf(earlier -> earlier.result().isDone());
+        polls.add(poll);
+        context.after(
+                (int) context.options().electionTimeoutMillis(),
+                () -> poll.result().complete(false));
+        send();
+        return poll.result();
+    }
+
+    /**
      * Processes a message for which {@link #matches} is true.
      *
      * @param working whether this member's consensus thread has made progress recently. If not, the
@@ -220,6 +246,11 @@ public final class FenceHeartbeats {
         state.peerCutOff(response.from(), response.rejectHint() == CUT_OFF);
         state.peerHoldsRegions(response.from(), response.rejectHint() == 0);
         acknowledged.merge(response.from(), sentNanos, Math::max);
+        for (int i = polls.size() - 1; i >= 0; i--) {
+            if (confirmedBy(polls.get(i).voters()) >= polls.get(i).sentNanos()) {
+                polls.remove(i).result().complete(true);
+            }
+        }
         long confirmed = Math.min(confirmedBy(members.voters()), sentNanos);
         if (!members.votersOutgoing().isEmpty()) {
             confirmed = Math.min(confirmed, confirmedBy(members.votersOutgoing()));

@@ -99,11 +99,6 @@ public final class GroupState {
                 && since - startNanos < 2 * electionTimeoutNanos;
     }
 
-    /** Returns whether the current leader became known before the given time. */
-    public boolean hadLeaderAt(long nanos) {
-        return leaderSinceNanos != Long.MIN_VALUE && leaderSinceNanos < nanos;
-    }
-
     /** Returns the number of leader changes that this member has seen. */
     public long leaderChanges() {
         return leaderChanges;

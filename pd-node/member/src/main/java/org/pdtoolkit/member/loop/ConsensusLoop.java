@@ -215,6 +215,11 @@ public final class ConsensusLoop implements Worker {
         return answer;
     }
 
+    /** See {@link FenceHeartbeats#hasQuorumWithout}. */
+    public CompletableFuture<Boolean> hasQuorumWithout(long voter) {
+        return fence.hasQuorumWithout(voter);
+    }
+
     /** Completes on the apply thread once everything committed before this call is applied. */
     CompletableFuture<Void> readBarrier() {
         CompletableFuture<Void> barrier = new CompletableFuture<>();

@@ -142,8 +142,12 @@ final class DivergenceCheck {
         if (!lacks(proof)) {
             return differs(proof.index(), proof.term(), proof.checksum());
         }
-        // A leader has every entry that was committed in its own or an earlier term.
-        boolean complete = raft.role() == Role.LEADER && raft.term() >= proof.committedInTerm();
+        // A leader has every entry that was committed in its own or an earlier term. While its
+        // fence holds, there is no later term with a leader.
+        boolean complete =
+                raft.role() == Role.LEADER
+                        && (raft.term() >= proof.committedInTerm()
+                                || state.fence().holdsAt(context.now()));
         return proof.isCommitted() && (proof.index() <= raft.committed() || complete);
     }
 

@@ -73,7 +73,8 @@ public final class HealthChecks {
                                             alarms.get().contains(CORRUPT),
                                             "alarm activated: " + CORRUPT));
             case SERIALIZABLE_READ -> read(PROBE.asSerializable());
-            case LINEARIZABLE_READ -> read(PROBE);
+            case LINEARIZABLE_READ ->
+                    consensus.rival().map(why -> done(true, why)).orElseGet(() -> read(PROBE));
             case NON_LEARNER -> done(consensus.isLearner(), "not supported for learner");
         };
     }

@@ -33,13 +33,18 @@ public final class ClusterTime {
     private final TimeSource time;
     private final KeyWatch watch;
     private final long saveIntervalNanos;
+
+    /** When this member, which had caught up, began to watch. Every sample was written later. */
+    private final long startNanos;
+
     private final Deque<Sample> samples = new ArrayDeque<>();
 
     /**
      * One reading of the leader's clock.
      *
      * @param offsetNanos the reading minus the local monotonic clock at its arrival
-     * @param timely whether it agreed with the local wall clock or kept pace with an earlier sample
+     * @param timely whether it agreed with the local wall clock, kept pace with an earlier sample,
+     *     or came too soon after the start to be late
      */
     private record Sample(long clockNanos, long offsetNanos, boolean timely) {}
 
@@ -48,6 +53,7 @@ public final class ClusterTime {
         this.time = time;
         this.watch = new KeyWatch(kv, timestampKey, this::changed, revision -> start());
         this.saveIntervalNanos = saveIntervalNanos;
+        this.startNanos = time.monotonicNanos();
     }
 
     public void start() {
@@ -71,6 +77,8 @@ public final class ClusterTime {
     private void add(long clockNanos, long offsetNanos) {
         long wallNanos = SlewedClock.wallNanos(time.wallMillis());
         boolean timely = wallNanos - clockNanos <= SlewedClock.TRUSTED_AHEAD_NANOS;
+        // A member that has just restarted may have to lead before it has a second sample.
+        timely |= time.monotonicNanos() - startNanos <= 2 * saveIntervalNanos;
         for (Sample earlier : samples) {
             long tolerance = (clockNanos - earlier.clockNanos()) / PACE_DIVISOR;
             timely |= Math.abs(offsetNanos - earlier.offsetNanos()) < tolerance;

@@ -236,6 +236,27 @@ class TimestampsTest {
                         .anyMatch(PlacementEvent.ClockAhead.class::isInstance));
     }
 
+    /** As in a rolling restart after a step of all clocks. */
+    @Test
+    void aRestartedMemberWhoseClockIsFarAheadNeedsOnlyOneSample() {
+        SimCluster cluster = SimCluster.serving();
+        SimNode restarted = cluster.node(2);
+        restarted.crash();
+        restarted.wallOffsetMillis = HOUR_MILLIS;
+        restarted.restart();
+        cluster.run(100 * MILLI);
+        long saved = cluster.savedMillis();
+        cluster.await(() -> cluster.savedMillis() != saved);
+        cluster.run(100 * MILLI);
+        long before = physical(cluster.node(1));
+        cluster.node(1).crash();
+        cluster.run(1_100 * MILLI);
+        cluster.raft.elect(restarted);
+        cluster.await(restarted::serving);
+        long off = physical(restarted) - before;
+        assertTrue(off >= 0 && off <= 5_000, "off by " + off);
+    }
+
     /** The member receives its only samples of the cluster time late, and all at once. */
     @ParameterizedTest
     @ValueSource(ints = {1, 3})

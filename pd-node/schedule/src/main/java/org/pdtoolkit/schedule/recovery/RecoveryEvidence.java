@@ -49,6 +49,7 @@ record RecoveryEvidence(Cluster cluster, UnregisteredStores unregistered) {
                 .noneMatch(
                         store ->
                                 store.up()
+                                        && !store.silent(cluster.now())
                                         && !store.info().tiflash()
                                         && !lost.contains(store.id()))) {
             throw new RecoveryRefused(Problem.NO_SURVIVOR, 0);

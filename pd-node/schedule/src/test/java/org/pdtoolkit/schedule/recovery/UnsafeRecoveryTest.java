@@ -30,6 +30,7 @@ import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreStats;
 
 /** Tests recovery in a cluster of five stores, of which 4 and 5 have failed. */
 class UnsafeRecoveryTest {
@@ -324,6 +325,7 @@ class UnsafeRecoveryTest {
 
         assertTrue(outcome(autoDetect(true)).contains("Failed: PD has no record of stores 8, 9,"));
         assertEquals(region.peers(), stores.peers.get(1L).get(1L).region().peers());
+        cluster.stores().get(1).heartbeat(StoreStats.ofSpace(1L << 40, 1L << 39, 1), cluster.now());
         recovery.check(request(8L, 9L));
     }
 

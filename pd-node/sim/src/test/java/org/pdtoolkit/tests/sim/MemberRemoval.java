@@ -79,6 +79,12 @@ final class MemberRemoval implements Scenario {
     /** Returns around the time at which the removal is committed. */
     private void removeLeader() {
         leader.arrive(() -> leader.runtime().members().remove(leader.memberId()));
+        // The leader first asks whether the others respond.
+        long last = leader.runtime().lastLogEntry().index();
+        long end = world.now() + World.SECOND;
+        while (leader.runtime().lastLogEntry().index() == last && world.now() < end) {
+            world.runFor(50 * World.MICRO);
+        }
         world.runFor(world.between(0, 6 * World.MILLI));
     }
 
@@ -110,8 +116,7 @@ final class MemberRemoval implements Scenario {
 
     private void hungFollower() {
         other.pause(LONG_CUT);
-        // As long as a handover to it takes to fail. A quorum check may count it once more.
-        world.runFor(3 * World.SECOND);
+        world.runFor(world.logUniform(World.MILLI, 3 * World.SECOND));
         Node removed = world.any(cluster.nodes.stream().filter(node -> node != other).toList());
         leader.arrive(() -> leader.runtime().members().remove(removed.memberId()));
         world.runFor(World.SECOND);

@@ -1,9 +1,7 @@
 package org.pdtoolkit.tests.sim;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -41,6 +39,9 @@ final class OlderCopySimulation implements Scenario, MemberObserver {
     private final Network network;
     private final List<Node> nodes = new ArrayList<>();
 
+    /** Whether the members that stay intact keep only a few log entries. */
+    private final boolean compacting;
+
     /** Whether the reads since the rollback have found the key; null before the first. */
     private Boolean found;
 
@@ -50,16 +51,19 @@ final class OlderCopySimulation implements Scenario, MemberObserver {
     OlderCopySimulation(long seed) {
         world = new World(seed);
         network = new Network(world, this);
-        SimulationOptions options =
-                new SimulationOptions(
-                        world.chance(0.7) ? 3 : 5,
-                        new ReconfigurationRules(true, 1),
-                        SettingsPlan.fixed(world, MemberSettings.DEFAULTS),
-                        100_000,
-                        5_000,
-                        false,
-                        Mutation.NONE);
-        for (int i = 1; i <= options.size(); i++) {
+        int size = world.chance(0.7) ? 3 : 5;
+        compacting = world.chance(0.3);
+        for (int i = 1; i <= size; i++) {
+            long retained = compacting && i <= size / 2 ? 5 : 100_000;
+            SimulationOptions options =
+                    new SimulationOptions(
+                            size,
+                            new ReconfigurationRules(true, 1),
+                            SettingsPlan.fixed(world, MemberSettings.DEFAULTS),
+                            retained,
+                            retained,
+                            false,
+                            Mutation.NONE);
             Node node = new Node(world, network, this, options, i, "pd" + i, options::founding);
             node.placementTickNanos = 100 * World.MILLI;
             node.reconnectPeriodically(World.SECOND / 2);
@@ -77,7 +81,6 @@ final class OlderCopySimulation implements Scenario, MemberObserver {
         nodes.forEach(Node::start);
         await("no first leader", () -> write(nodes.get(0), Bytes.utf8("first")));
         world.runFor(2 * World.SECOND);
-        Collections.shuffle(nodes, new Random(world.random.nextLong()));
         int minority = nodes.size() / 2;
         List<Node> intact = nodes.subList(0, minority);
         Node rolledBack = nodes.get(minority);
@@ -92,8 +95,14 @@ final class OlderCopySimulation implements Scenario, MemberObserver {
         rolledBack.setDisk(older);
         world.runFor(world.logUniform(World.MILLI, 5 * World.SECOND));
 
-        Absence absence = world.any(List.of(Absence.values()));
-        long nanos = world.between(4, 15) * World.SECOND;
+        // A compacted log is compared only by a leader whose fence holds, which a stale leader or
+        // a leader change at the moment of the return would prevent.
+        Absence absence =
+                world.any(
+                        compacting
+                                ? List.of(Absence.NONE, Absence.DOWN)
+                                : List.of(Absence.values()));
+        long nanos = world.between(compacting ? 12 : 4, 15) * World.SECOND;
         long back = world.now() + nanos;
         intact.forEach(node -> leave(node, absence, nanos, others));
         others.forEach(Node::start);
@@ -214,7 +223,9 @@ final class OlderCopySimulation implements Scenario, MemberObserver {
 
     @Override
     public void onInstall(Node node, AppliedState at) {
-        throw world.violation("a snapshot replaces the data of " + node.name);
+        world.check(
+                compacting && !Boolean.FALSE.equals(found),
+                () -> "a snapshot replaces the data of " + node.name);
     }
 
     @Override

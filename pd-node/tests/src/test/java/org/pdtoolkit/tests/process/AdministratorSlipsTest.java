@@ -64,12 +64,21 @@ class AdministratorSlipsTest {
             assertEquals(503, read.statusCode());
             assertTrue(read.body().contains("stop the old members"), read.body());
             for (String path :
-                    List.of(API + "/members", API + "/config", "/health", "/pd/api/v2/ready")) {
+                    List.of(
+                            API + "/members",
+                            API + "/config",
+                            "/health",
+                            "/readyz",
+                            "/pd/api/v2/ready")) {
                 assertNotEquals(200, http.get(url + path).statusCode(), path);
             }
             Await.value("recover's steps", () -> pdctl("recover"), out -> out.contains("Stop pd1"));
             String doctor = Pdctl.inProcess(Map.of("PD_ADDR", url), "doctor -o table").out();
             assertTrue(doctor.contains("pd1 refuses clients"), doctor);
+
+            String save = "snapshot save --allow-stale " + directory.resolve("snapshot");
+            Pdctl.Output saved = Pdctl.inProcess(Map.of("PD_ADDR", url), save);
+            assertEquals(0, saved.exitCode(), saved.err());
 
             cluster.node("pd2").kill();
             cluster.node("pd3").kill();

@@ -82,7 +82,14 @@ class SnapshotProcessTest {
         }
         try (LocalCluster renewed = cluster("new", List.of("file", "h2", "file"))) {
             for (int i = 0; i < 3; i++) {
-                String refusal = run(2, restoreArguments(renewed, i, file));
+                String refusal =
+                        run(
+                                2,
+                                restoreArguments(
+                                        renewed,
+                                        i,
+                                        file,
+                                        i == 0 ? "--storage=file" : "--initial-cluster-token="));
                 assertTrue(refusal.contains("--initial-cluster-token is required"), refusal);
                 assertRefusals(renewed, i, file);
                 run(

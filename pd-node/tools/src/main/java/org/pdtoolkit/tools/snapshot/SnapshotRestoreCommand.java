@@ -167,7 +167,7 @@ final class SnapshotRestoreCommand extends ProgressCommand {
         PendingRecovery recovery = new PendingRecovery(margins());
         InitialCluster members = initialCluster();
         BootstrapState group = group(members);
-        if (token == null && members.members().size() > 1) {
+        if ((token == null || token.isBlank()) && members.members().size() > 1) {
             throw usageError(
                     "--initial-cluster-token is required for more than one member, because a"
                             + " member of an earlier restore with the same token could take over."

@@ -62,12 +62,13 @@ final class MembershipChecks {
 
     private void histories() {
         for (HistoryGroup other : states.foreign()) {
+            String service = other.hasQuorum() ? "serving" : "no quorum";
             report.failed(
                     HISTORIES,
                     "members of another cluster respond (%s, %s): %s"
                             .formatted(
                                     other.label(),
-                                    other.hasQuorum() ? "serving" : "no quorum",
+                                    other.isContested() ? "refusing clients" : service,
                                     other.found()),
                     "do not repair or wipe a member; let recover compare the histories",
                     commands.pdctl("recover"));

@@ -248,7 +248,8 @@ public final class Plan implements View {
         if (cluster.service() == Observations.Service.EMPTY) {
             facts.add("no stores");
         }
-        facts.add(cluster.hasQuorum() ? "SERVES" : "no quorum");
+        String service = cluster.hasQuorum() ? "SERVES" : "no quorum";
+        facts.add(cluster.group().isContested() ? "refuses clients" : service);
         return "- %s (%s): %s"
                 .formatted(
                         cluster.group().label(), String.join(", ", facts), cluster.group().found());

@@ -174,7 +174,15 @@ public final class Verdict {
         for (Node node : cluster.damaged()) {
             plan.warn(node.name() + ": " + cluster.group().storageDamage().get(node.id()));
         }
-        if (cluster.service() == Service.NONE && cluster.group().leaderLoad().isPresent()) {
+        if (cluster.group().isContested()) {
+            plan.found(
+                    Situation.NO_LEADER,
+                    "The members refuse clients: an older cluster calls them.");
+            plan.step(
+                    State.NEXT,
+                    "Add the client URLs of the old members to PD_ADDR, and run recover again. The"
+                            + " logs of these members name the caller.");
+        } else if (cluster.service() == Service.NONE && cluster.group().leaderLoad().isPresent()) {
             plan.found(
                     Situation.NO_LEADER,
                     "The leader " + cluster.group().leaderLoad().get().text() + ".");

@@ -126,6 +126,7 @@ class RecoveryEndpointsTest {
         assertFalse(stores.removed(3));
 
         cluster.scheduling.cluster().now(90_000);
+        heartbeat(null);
         assertEquals(ACCEPTED, answer("POST", "", "{\"stores\":[2,3,9]}"));
         assertTrue(stores.removed(9));
     }
