@@ -90,7 +90,7 @@ final class RivalCluster {
                 + HistoryFormat.describe(caller.stamp().lineage().history())
                 + ", calling from "
                 + String.join(",", caller.urls())
-                + "). Stop this member; with PD, 'pdctl recover' with the client URLs of all members"
-                + " prints the steps. To keep the new cluster instead, stop the old members";
+                + "). Stop this member; with PD, 'pdctl recover' with the client URLs of all"
+                + " members prints the steps. To keep the new cluster, stop the old members";
     }
 }
