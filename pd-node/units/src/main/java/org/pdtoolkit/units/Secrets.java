@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Recognizes credentials by the name of their field, or by their form in free text. */
@@ -15,8 +16,18 @@ public final class Secrets {
                     + "|(?:access|private|secret|api|account)[-_.]?key(?:[-_]?id)?"
                     + "|storage[-_]options|discovery[-_]user)";
 
+    private static final String NAME_MARKERS =
+            "pass|pwd|secret|token|credential|authorization|key|storage|discovery";
+
     private static final Pattern FIELD =
-            Pattern.compile("(?is).*(?:" + NAMES + "|password.*|secret.*)");
+            Pattern.compile("(?is).*(?:" + NAMES + "|(?<![a-z])pass|password.*|secret.*)");
+
+    /** Excludes a role's grantee, such as cert:ann@example.org, from the users with a password. */
+    private static final String NO_GRANTEE = "(?!cert:)";
+
+    /** Matches a user and the colon before its password, in an address without a scheme. */
+    private static final Pattern USER =
+            Pattern.compile("(?<![\\w.-])" + NO_GRANTEE + "[\\w.-]++:(?!\\s)");
 
     /**
      * A form of secret.
@@ -36,13 +47,16 @@ public final class Secrets {
                     new Rule("@", "://(?:(?:[^\\s\":@]++|:(?!//))*+@)++", "://***@"),
                     new Rule(
                             "@",
-                            "(?<![^\\s\"/])(?>([^\\s\"/]*?)(?<![\\w.-])[\\w.-]++:)[^\\s\"/]+@",
+                            "(?<![^\\s\"/])(?>([^\\s\"/]*?)(?<![\\w.-])"
+                                    + NO_GRANTEE
+                                    + "[\\w.-]++:)[^\\s\"/]+@",
                             "$1***@"),
                     // The same in a truncated URL: what follows a colon is not a port, or too long
                     // for a host.
                     new Rule(
                             "://",
-                            "://(?:[\\w%.-]*+:(?!\\d{1,5}+(?![\\w-]))[\\w%-]|[\\w-]{64})[^\\s\"]*",
+                            "://(?:[\\w%.-]*+:(?!(?:\\d{1,5}+|PORT)(?![\\w-]))[\\w%-]"
+                                    + "|[\\w-]{64})[^\\s\"]*",
                             "://***"),
                     new Rule(
                             "://",
@@ -52,9 +66,13 @@ public final class Secrets {
     // Quoting differs with each level of nesting, so hide all that follows a name.
     private static final Rule NAMED =
             new Rule(
-                    "pass|pwd|secret|token|credential|authorization|key|storage|discovery",
+                    NAME_MARKERS,
                     "(?is)(" + NAMES + "\\\\*[\"']? ?[:=] ?|--[\\w-]{0,30}" + NAMES + " ).+",
                     "$1***");
+
+    // A connection string or JSON inside one value. An id such as token:1 does not match.
+    private static final Rule EMBEDDED =
+            new Rule(NAME_MARKERS, "(?is)(" + NAMES + "(?:\\\\*+[\"']\\s*+:|\\s*+=)).+", "$1***");
 
     private static final List<Rule> RULES =
             List.of(
@@ -81,14 +99,40 @@ public final class Secrets {
         return !name.equals("next_page_token") && FIELD.matcher(name).matches();
     }
 
+    /**
+     * Returns whether a field of a JSON object is a secret, by its name or as a label's value.
+     *
+     * @param key the value of the object's field {@code key}; may be null
+     */
+    public static boolean isSecretField(String name, Object key) {
+        return isSecretName(name)
+                || (name.equalsIgnoreCase("value")
+                        && key instanceof String label
+                        && isSecretName(label));
+    }
+
     /** Hides everything in free text that may be a secret. */
     public static String hide(String text) {
         return apply(RULES, hideInUrls(text));
     }
 
-    /** Hides the credentials in each URL of a text, and whatever follows the name of a secret. */
-    public static String hidePasswords(String text) {
-        return apply(List.of(NAMED), hideInUrls(text));
+    /**
+     * Hides the credentials in one parsed value. Unlike in free text, the end of the value is
+     * known, so a password may contain any character: everything up to the last @ is hidden.
+     */
+    public static String hideInValue(String value) {
+        String safe = value;
+        int at = value.lastIndexOf('@');
+        String before = value.substring(0, Math.max(at, 0));
+        int scheme = before.indexOf("://");
+        Matcher user = USER.matcher(before);
+        if (scheme >= 0 || user.find()) {
+            int start = scheme >= 0 ? scheme + "://".length() : user.start();
+            // After a question mark, the @ may be part of a secret in the query.
+            boolean query = before.indexOf('?', start) >= 0;
+            safe = value.substring(0, start) + HIDDEN + (query ? "" : value.substring(at));
+        }
+        return apply(List.of(EMBEDDED), hideInUrls(safe));
     }
 
     /** Hides the user, password and query of each URL in a text. */

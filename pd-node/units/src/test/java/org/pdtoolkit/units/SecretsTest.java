@@ -37,6 +37,8 @@ class SecretsTest {
             strings = {
                 "http://127.0.0.1:2379 timed out; http://pd-2.example:2379,http://[::1]:2379",
                 "mock://store-1: down",
+                "expected http://HOST:PORT, got nothing",
+                "roles are on: {reader=[cert:ann@example.org]}",
                 "https://host:2379/pd/api/v1/members"
             })
     void keepsAddresses(String text) {

@@ -27,7 +27,7 @@ public record AuditRecord(
         ChangeSummary summary,
         String tidb) {
     public AuditRecord {
-        result = Secrets.hidePasswords(result);
+        result = AuditSecrets.hideInResult(result);
     }
 
     /** Creates a record without a summary or a TiDB server. */
@@ -68,33 +68,20 @@ public record AuditRecord(
             String target,
             String body) {
         public Request {
-            target = Secrets.hidePasswords(target);
-            body = Secrets.hidePasswords(body);
+            target = AuditSecrets.hideInTarget(target);
+            body = AuditSecrets.hideInBody(body);
         }
     }
 
     /**
      * A field that the audited request changed. The old and new values are {@link JsonTree} values,
-     * or null if the field is absent.
+     * or null if the field is absent. The caller hides the values of a field that is itself a
+     * secret, because {@code field} does not tell names from the ids of array elements.
      */
     public record FieldChange(String field, Object before, Object after) {
         public FieldChange {
-            before = hide(field, before);
-            after = hide(field, after);
-        }
-
-        private static Object hide(String field, Object value) {
-            if (value != null && Secrets.isSecretName(field)) {
-                return Secrets.HIDDEN;
-            }
-            if (value instanceof Map<?, ?> fields) {
-                Map<Object, Object> safe = new LinkedHashMap<>(fields);
-                safe.replaceAll((name, inner) -> hide(String.valueOf(name), inner));
-                return safe;
-            }
-            return value instanceof List<?> items
-                    ? items.stream().map(item -> hide("", item)).toList()
-                    : Secrets.hideInUrls(value);
+            before = AuditSecrets.hideInTree(before);
+            after = AuditSecrets.hideInTree(after);
         }
 
         /** Returns the stored form, as a {@link JsonTree} value. */

@@ -13,6 +13,7 @@ import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.rule.LabelPurpose;
 import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.rule.RegionLabels;
+import org.pdtoolkit.units.Secrets;
 
 /** Describes a change of the region label rules. The renewal of a TTL is no change. */
 final class LabelSummary {
@@ -83,7 +84,9 @@ final class LabelSummary {
                                 label ->
                                         label.key()
                                                 + "="
-                                                + label.value()
+                                                + (Secrets.isSecretName(label.key())
+                                                        ? Secrets.HIDDEN
+                                                        : Secrets.hideInValue(label.value()))
                                                 + (label.ttl().isEmpty()
                                                         ? ""
                                                         : " (TTL " + label.ttl() + ")"))

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.access.AuditRecord.FieldChange;
+import org.pdtoolkit.units.Secrets;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Compares two JSON values field by field. */
@@ -34,30 +35,38 @@ final class JsonDiff {
 
     static List<FieldChange> between(Object before, Object after) {
         List<FieldChange> found = new ArrayList<>();
-        compare("", before, after, found);
+        compare("", before, after, false, found);
         return found;
     }
 
     private static void compare(
-            String field, Object before, Object after, List<FieldChange> found) {
+            String field, Object before, Object after, boolean secret, List<FieldChange> found) {
         if (Objects.equals(before, after)) {
             return;
         }
         Map<?, ?> old = children(before);
         Map<?, ?> now = children(after);
         if (old == null || now == null) {
-            found.add(new FieldChange(field, before, after));
+            found.add(new FieldChange(field, shown(before, secret), shown(after, secret)));
             return;
         }
         Set<Object> names = new LinkedHashSet<>(old.keySet());
         names.addAll(now.keySet());
+        // The ids of array elements are the caller's choice, and say nothing about secrets.
+        boolean array = before instanceof List || after instanceof List;
+        Object key = (now.isEmpty() ? old : now).get("key");
         for (Object name : names) {
             compare(
                     field.isEmpty() ? name.toString() : field + "." + name,
                     old.get(name),
                     now.get(name),
+                    secret || (!array && Secrets.isSecretField(name.toString(), key)),
                     found);
         }
+    }
+
+    private static Object shown(Object value, boolean secret) {
+        return secret && value != null ? Secrets.HIDDEN : value;
     }
 
     /**

@@ -152,7 +152,7 @@ final class Sanitizer {
                 if (name.equals("id") && path.contains("history") || isShortWord(value)) {
                     yield value;
                 }
-                yield text(value);
+                yield text(Secrets.hideInValue(value));
             }
         };
     }

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.command.debug;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,5 +28,11 @@ class SanitizerTest {
         assertEquals(
                 saved ? Optional.of("0 9") : Optional.empty(),
                 safe.map(range -> range.message(2).text(5) + " " + range.message(2).number(6)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"monitor:aB/c+d=@host, ***@host", "http://u:a b c@host, http://***@host"})
+    void hidesAPasswordWithAnyCharactersInASetting(String value, String safe) {
+        assertEquals(safe, new Sanitizer(null).value(List.of("metric-storage"), value));
     }
 }

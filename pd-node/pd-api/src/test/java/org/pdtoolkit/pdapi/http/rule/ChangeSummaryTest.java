@@ -133,5 +133,10 @@ class ChangeSummaryTest {
                 "POST",
                 LABEL,
                 rule.formatted("mine", "{'key':'a','value':'b'}"));
+        assertSays(
+                "added label rule other for table 104: password=***",
+                "POST",
+                LABEL,
+                rule.formatted("other", "{'key':'password','value':'sesame'}"));
     }
 }
