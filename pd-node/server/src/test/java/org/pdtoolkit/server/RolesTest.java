@@ -11,6 +11,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -31,6 +32,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.access.Role;
 import org.pdtoolkit.member.peer.PeerHttpClient;
 import org.pdtoolkit.net.tls.CommonName;
+import org.pdtoolkit.net.tls.PemFile;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.pdapi.access.EndpointTable;
@@ -177,6 +179,25 @@ class RolesTest {
         assertEquals(List.of("proxy"), acceptedByPeerPort());
         cluster.reload("pd1", List.of());
         assertEquals(List.of("pd3", "proxy", "reader", "store", "stranger"), acceptedByPeerPort());
+    }
+
+    @Test
+    void theCertificateCheckKnowsTheLimitOfThePeerPort() throws Exception {
+        assertTrue(checkCertificate("peer", "pd3").contains("\"\""));
+        cluster.reload(
+                "pd1",
+                cluster.grants().stream().map(flag -> flag.replace(",cert:pd3", "")).toList());
+        assertTrue(checkCertificate("peer", "pd3").contains("role-member"));
+        assertTrue(checkCertificate("client", "pd3").contains("\"\""));
+    }
+
+    private static String checkCertificate(String use, String name) throws Exception {
+        byte[] der =
+                PemFile.read(cluster.files(name).certificate()).certificates().get(0).getEncoded();
+        String chain = Base64.getUrlEncoder().withoutPadding().encodeToString(der);
+        return cluster.withCertificate("pd1", "admin")
+                .call("GET /pd/api/v1/admin/certificates/check?chain=" + use + "." + chain, "")
+                .text();
     }
 
     private static List<String> acceptedByPeerPort() {

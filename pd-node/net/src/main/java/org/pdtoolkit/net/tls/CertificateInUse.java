@@ -4,6 +4,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.pdtoolkit.net.tls.CertificateChecks.Usage;
 import org.pdtoolkit.units.CertificateSummary;
@@ -78,12 +79,22 @@ public final class CertificateInUse {
      * @param ofClient whether the other side opens the connection
      */
     public Function<List<X509Certificate>, Optional<String>> judge(boolean ofClient) {
+        return judge(ofClient, Set.of());
+    }
+
+    private Function<List<X509Certificate>, Optional<String>> judge(
+            boolean ofClient, Set<String> roleNames) {
         TlsMaterial present = context.present();
         if (ofClient && present.authorities().isEmpty()) {
             return chain -> Optional.empty();
         }
-        RuleCheckingTrustManager trust = present.trustManager();
+        RuleCheckingTrustManager trust = present.trustManager().limitedTo(roleNames);
         return chain -> trust.refusal(chain, ofClient ? Usage.CLIENT : Usage.SERVER);
+    }
+
+    /** Like {@link #judge(boolean)}, for a caller of the peer port, which roles may limit. */
+    public Function<List<X509Certificate>, Optional<String>> judgePeerCaller() {
+        return judge(true, context.peerNames());
     }
 
     /** Returns an object that is replaced whenever other files are loaded. */

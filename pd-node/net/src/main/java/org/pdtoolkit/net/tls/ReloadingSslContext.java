@@ -89,7 +89,7 @@ final class ReloadingSslContext {
     /** The context of the peer port, which may have the same files and rules as the client port. */
     private volatile SSLContext peerPort;
 
-    private Set<String> peerNames = Set.of();
+    private volatile Set<String> peerNames = Set.of();
 
     /** The fingerprints of the certificates that were replaced, the latest first. */
     private volatile List<String> earlier = List.of();
@@ -194,6 +194,11 @@ final class ReloadingSslContext {
             peerNames = names;
             use(material);
         }
+    }
+
+    /** Returns the common names that {@link #limitPeerPort} has set. */
+    Set<String> peerNames() {
+        return peerNames;
     }
 
     /** Does not wait for the files, which a hung disk could delay. */

@@ -105,7 +105,7 @@ public final class CertificateEndpoints implements HttpEndpoints {
             case "server" -> outgoing.stream().map(files -> files.judge(false)).toList();
             case "peer" ->
                     Stream.ofNullable(ports.get("peer"))
-                            .flatMap(port -> Stream.of(port.judge(true), port.judge(false)))
+                            .flatMap(port -> Stream.of(port.judgePeerCaller(), port.judge(false)))
                             .toList();
             default -> throw invalid(use, "client, server or peer before the dot");
         };
