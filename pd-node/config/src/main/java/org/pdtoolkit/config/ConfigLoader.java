@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.pdtoolkit.config.CommandLineReader.Flags;
@@ -35,6 +36,10 @@ public final class ConfigLoader {
     private static final Path KERNEL_HOSTNAME = Path.of("/proc/sys/kernel/hostname");
 
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}]");
+
+    /** Matches the parts of a message that may have a password: a quoted value, or a URL. */
+    private static final Pattern QUOTED_INPUT =
+            Pattern.compile("(?<!\\S)(?:\"[^\"@]*+@[^\"]*+\"|\\S*?://\\S*)");
 
     private static final Set<ConfigKey<?>> PD_DURATIONS =
             Set.of(ConfigSchema.TICK_INTERVAL, ConfigSchema.ELECTION_INTERVAL);
@@ -179,8 +184,17 @@ public final class ConfigLoader {
 
     /** Escapes the control characters and hides the passwords of a message that quotes input. */
     private static String printable(String message) {
+        String safe =
+                message.contains("@")
+                        ? QUOTED_INPUT
+                                .matcher(message)
+                                .replaceAll(
+                                        input ->
+                                                Matcher.quoteReplacement(
+                                                        Secrets.hideInValue(input.group())))
+                        : message;
         return UNPRINTABLE
-                .matcher(message.contains("@") ? Secrets.hideInUrls(message) : message)
+                .matcher(safe)
                 .replaceAll(match -> "\\\\u%04x".formatted(match.group().codePointAt(0)));
     }
 

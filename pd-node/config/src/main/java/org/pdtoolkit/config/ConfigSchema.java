@@ -595,7 +595,8 @@ public final class ConfigSchema {
             key("cors", ConfigType.text("ORIGIN[,ORIGIN...]"), Group.SECURITY)
                     .doc(
                             "Origins of the web pages that may use the HTTP API and its"
-                                    + " WebSockets; * allows all. A request with any other"
+                                    + " WebSockets; * allows all, and is an error if clients need"
+                                    + " certificates. A request with any other"
                                     + " Origin than these and the node's own URLs is refused.")
                     .register(LIST::add);
 

@@ -85,6 +85,7 @@ final class ConfigSources {
             addFile(text(ConfigSchema.CONFIG));
         }
         addLayer(defaultVariables);
+        Restrictions.ALL.forEach(this::refuseEmptyOverride);
         reportUnimplementedFlags();
     }
 
@@ -291,6 +292,21 @@ final class ConfigSources {
         reportRemainingFileKeys(content, name);
     }
 
+    /** Refuses an empty value, as from an unset shell variable, that hides a lower layer's. */
+    private void refuseEmptyOverride(ConfigKey<?> option) {
+        ConfigLayer.Value used = value(option);
+        for (int i = 0; used.isDefault() && i < layers.getNumberOfConfigurations(); i++) {
+            if (layers.getConfiguration(i).getProperty(option.name())
+                            instanceof ConfigLayer.Value hidden
+                    && !hidden.isDefault()
+                    && ConfigLayer.differ(option, used.text(), hidden.text())) {
+                problems.add(
+                        "the empty value of %s would turn off %s; remove one of them"
+                                .formatted(used.origin(), hidden.origin()));
+            }
+        }
+    }
+
     /** Warns of each key of the file to which an environment variable gives another value. */
     private void reportOverriddenKeys(ConfigLayer file) {
         for (ConfigKey<?> option : ConfigSchema.options()) {
@@ -300,14 +316,7 @@ final class ConfigSources {
                 continue;
             }
             ConfigLayer.Value used = value(option);
-            if (!ConfigLayer.differ(option, used.text(), written.get().text())) {
-                continue;
-            }
-            if (used.isDefault() && Restrictions.ALL.contains(option)) {
-                problems.add(
-                        "the empty environment variable %s would turn off %s; remove one of them"
-                                .formatted(used.origin(), written.get().origin()));
-            } else {
+            if (ConfigLayer.differ(option, used.text(), written.get().text())) {
                 String values =
                         ": using \"%s\", not \"%s\"".formatted(used.text(), written.get().text());
                 warnings.add(
@@ -342,7 +351,7 @@ final class ConfigSources {
         content.forEach(
                 (key, text) -> {
                     Optional<Effect> effect = UnimplementedOptions.ofFileKey(key);
-                    if (effect.isEmpty()) {
+                    if (effect.isEmpty() || Restrictions.isNamedBy(key)) {
                         reportUnknownKey(key, text, file);
                     } else if (effect.get() == Effect.IGNORED) {
                         int dot = key.indexOf('.');

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.pdtoolkit.kv.group.MemberUrl;
 
 /** Refuses a configuration that asks for certificates, but would serve other hosts without one. */
@@ -25,6 +26,7 @@ final class RestrictionValidator {
 
     void check() {
         checkClients();
+        checkOrigins();
         if (config.find(ProxyKeys.PROXY).orElse("off").equals("off")) {
             checkPeers();
         }
@@ -50,6 +52,21 @@ final class RestrictionValidator {
         }
     }
 
+    /** A browser presents its client certificate on the requests and WebSockets of any page. */
+    private void checkOrigins() {
+        boolean https =
+                Stream.of(config.clientUrls(), config.clientHttpUrls(), config.metricsUrls())
+                        .flatMap(List::stream)
+                        .anyMatch(url -> url.getScheme().equals("https"));
+        if (https && config.security().caCert().isPresent() && config.cors().contains("*")) {
+            problems.add(
+                    spelling.apply(ConfigSchema.CORS)
+                            + " allows every origin (*), so any web page could use a browser's"
+                            + " client certificate: list the origins that you trust,"
+                            + " or remove the setting");
+        }
+    }
+
     private void checkPeers() {
         Optional<ConfigKey<?>> restriction = firstSet(Restrictions.ON_PEERS);
         if (config.peerSecurity().caCert().isEmpty()) {
@@ -62,7 +79,9 @@ final class RestrictionValidator {
                         .toLowerCase(Locale.ROOT)
                         .matches("(?s)\\S*ca.file( in .*)?");
         Optional<ConfigKey<?>> forPeers =
-                restriction.or(() -> firstSet(List.of(ConfigSchema.PEER_CACERT)));
+                restriction
+                        .or(() -> firstSet(List.of(ConfigSchema.PEER_CACERT)))
+                        .or(this::firstRoleWithCertificate);
         if (forPeers.isPresent()) {
             requireHttps(forPeers.get(), ConfigSchema.PEER_URLS, "remove that setting");
         } else if (!onlyClients) {
@@ -71,6 +90,13 @@ final class RestrictionValidator {
                     ConfigSchema.PEER_URLS,
                     "name the CA with trusted-ca-file instead, which concerns only clients");
         }
+    }
+
+    /** The peer port has no roles, so a caller without a certificate would bypass them there. */
+    private Optional<ConfigKey<List<String>>> firstRoleWithCertificate() {
+        return RoleKeys.ROWS.stream()
+                .filter(role -> RoleKeys.certificates(config, List.of(role)).findAny().isPresent())
+                .findFirst();
     }
 
     private Optional<ConfigKey<?>> firstSet(List<ConfigKey<?>> options) {

@@ -44,13 +44,38 @@ final class Restrictions {
             Pattern.compile(
                     "^((client|peer)-transport-)?security-"
                             + "|\\b(ca|ca(cert|file|path)s?|crl|allowed-(cn|hostname)|verify-cn"
-                            + "|cert-auth|host-whitelist"
+                            + "|(root|trusted|client)-?cas?|cert-auth|host-whitelist"
                             + "|roles?-(admin|operator|reader|store|member|proxy)s?)\\b");
+
+    /** Matches the keys of the tables in which the user chooses the names. */
+    private static final Pattern USER_DEFINED =
+            Pattern.compile("(keyspace\\.meta-service-groups|label-property)\\.");
+
+    private static final Pattern CAMEL_CASE_BOUNDARY =
+            Pattern.compile("(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})");
 
     private Restrictions() {}
 
+    /** Returns whether a file key, in whatever table, has the exact name of a restriction. */
+    static boolean isNamedBy(String key) {
+        return ALL.stream()
+                .flatMap(
+                        option ->
+                                Stream.concat(
+                                        option.fileKeys().stream(), option.aliases().stream()))
+                .anyMatch(name -> key.endsWith("." + name.replaceFirst("^security\\.", "")));
+    }
+
     /** Returns whether an unknown file key, or a variable without its prefix, asks for one. */
     static boolean isMeantBy(String unknown) {
+        return isNamedBy(unknown)
+                || (!USER_DEFINED.matcher(unknown).lookingAt()
+                        && (resembles(unknown)
+                                || resembles(
+                                        CAMEL_CASE_BOUNDARY.matcher(unknown).replaceAll("-"))));
+    }
+
+    private static boolean resembles(String unknown) {
         String name = normalized(unknown);
         List<String> known =
                 ALL.stream()

@@ -136,11 +136,14 @@ final class RoleValidator {
                             + " use https peer-urls and set cacert");
             return;
         }
-        List<String> allowed = TlsSettings.peerNamesOfRoles(config);
         if (!sharesCa(peers.get())) {
             return;
         }
-        if (allowed.isEmpty() && !grantees(RoleKeys.MEMBER).isEmpty()) {
+        List<String> ofRoles = TlsSettings.peerNamesOfRoles(config);
+        List<String> allowed = ofRoles.isEmpty() ? TlsSettings.peerNames(config) : ofRoles;
+        if (allowed.isEmpty()
+                && peers.get().rules().hosts().isEmpty()
+                && !grantees(RoleKeys.MEMBER).isEmpty()) {
             problems.add(
                     "the peer port would accept the certificates of clients, because"
                             + " role-member does not include this member's peer"
@@ -155,7 +158,8 @@ final class RoleValidator {
                                         "cert:"
                                                 + name
                                                 + " could bypass its role through the peer"
-                                                + " port: remove it from peer-cert-allowed-cn"));
+                                                + " port: set peer-cert-allowed-cn to the"
+                                                + " members' names only"));
     }
 
     private boolean sharesCa(TlsFiles peers) {

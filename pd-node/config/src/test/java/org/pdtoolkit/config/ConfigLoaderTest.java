@@ -355,4 +355,22 @@ class ConfigLoaderTest {
     private static LoadResult.Exit refused(LoadResult result) {
         return assertInstanceOf(LoadResult.Exit.class, result);
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    --join=http://u:sesame@h:1      | only http://HOST:PORT, got http://***@h:1
+                    --join=http://u:a b sesame@h:1  | http://HOST:PORT, got "http://***@h:1"
+                    --peer-urls=u:a/sesame@h        | got "***@h"
+                    --role-admin=cert:ann@a.example | cert:ann@a.example has a role
+                    """)
+    void aMessageLosesOnlyItsPasswords(String flag, String expected) {
+        LoadResult result = ConfigLoader.load(new String[] {flag}, Map.of());
+
+        String message = assertInstanceOf(LoadResult.Exit.class, result).stderrText();
+        assertTrue(message.contains(expected), message);
+        assertFalse(message.contains("sesame"), message);
+    }
 }

@@ -192,7 +192,9 @@ final class ManPages {
                         + " most 1 MiB. It accepts the files of pd-server and of etcd. Every key"
                         + " can also be written at the top level under its flag name. An empty"
                         + " string leaves a key unset. Paths are relative to the working"
-                        + " directory. Flags and environment variables override the file.");
+                        + " directory. Flags and environment variables override the file, but an"
+                        + " empty one that would turn off a CA, an allowed name or a role"
+                        + " is an error.");
         page.text(
                 "The file is YAML if its name ends in .yml, .yaml or .json, or if it begins like"
                         + " YAML or JSON, as with \"name: pd1\". Otherwise it is TOML. It is read"
@@ -237,7 +239,8 @@ final class ManPages {
                         + " security.encryption.data\\-encryption\\-method is rejected unless it"
                         + " is empty or plaintext. Unknown keys are ignored with a warning,"
                         + " except those under [security] and those that resemble a CA, an"
-                        + " allowed name or a role, which are errors.");
+                        + " allowed name or a role, which are errors. The exact name of such a key"
+                        + " is an error in any table to which it does not belong.");
         page.section("EXAMPLE");
         page.text(
                 "The packages install /etc/pd-node/pd-node.toml, which lists every key"

@@ -87,6 +87,16 @@ class RestrictionsTest {
                 "[log]; cacert-path = '@'",
                 "[schedule]; cacert-path = '@'",
                 "cacert-path = '@'",
+                "[labels]; zone = 'a'; cacert-path = '@'",
+                "[labels]; cert-allowed-cn = ['a']",
+                "[metering]; trusted-ca-file = '@'",
+                "[security.encryption.master-key]; cacert-path = '@'",
+                "[keyspace.meta-service-groups]; cacert-path = '@'",
+                "[tls]; trustedCAFile = '@'",
+                "[tls]; rootCA = '@'",
+                "[tls]; RootCAs = '@'",
+                "[tls]; CAcert = '@'",
+                "[tls]; certAllowedCN = ['a']",
                 "cacrt = '@'",
                 "cert-alowed-cn = ['a']",
                 "host-whitelst = 'a'",
@@ -144,6 +154,14 @@ class RestrictionsTest {
                     --trusted-ca-file=@; --peer-client-cert-auth; HTTP_PEERS  | remove that
                     --trusted-ca-file=@; --cert-allowed-cn=a; HTTP_PEERS      | remove that
                     cacert = '@'; PD_NODE_CACERT=                             | would turn off
+                    cacert = '@'; --cacert=                                   | would turn off
+                    PD_NODE_CACERT=@; --trusted-ca-file=                      | would turn off
+                    ETCD_TRUSTED_CA_FILE=@; PD_NODE_CACERT=                   | would turn off
+                    role-admin = ['user:a']; --role-admin=                    | would turn off
+                    host-whitelist = 'a'; --host-whitelist=                   | would turn off
+                    --trusted-ca-file=@; --role-admin=cert:a; HTTP_PEERS      | remove that
+                    --cacert=@; HTTPS_CLIENTS; --cors=*                       | list the origins
+                    --cacert=@; HTTPS_CLIENTS; --cors=https://a.test,*        | list the origins
                     """)
     void aWayAroundTheCaIsRefused(String input, String reason) throws IOException {
         assertRefused(input, reason);
@@ -159,7 +177,14 @@ class RestrictionsTest {
                 "[security.encryption]; data-encryption-method = 'plaintext';"
                         + " master-key.type = 'file'",
                 "[dashboard]; tidb-cacert-path = '@'",
-                "[labels]; ca = 'a'; role = 'admin'",
+                "[labels]; ca = 'a'; role = 'admin'; admin = 'a'; rootCA = 'a'",
+                "[labels]; cacert-path = ''",
+                "[keyspace.meta-service-groups]; ca = 'http://127.0.0.1:1'",
+                "[security]; cacert-path = ''; --cacert=",
+                "client-cert-auth = false; --client-cert-auth=",
+                "--role-admin=user:a; HTTP_PEERS",
+                "HTTPS_CLIENTS; --cors=*",
+                "--cacert=@; HTTPS_CLIENTS; --cors=https://a.test",
                 "[future]; cache = 1; role = 'a'",
                 "peer-port = 1; secret = 2; local = 3",
                 "PD_NODE_CA_SERVICE_HOST=a; PD_NODE_CA_PORT_443_TCP=b; ETCD_CA_CERT_FILE=@",

@@ -40,6 +40,10 @@ class RoleConfigTest {
                 store = ["cert:store"]
                 member = ["cert:pd1", "cert:pd2"]
                 """);
+        Files.writeString(
+                directory.resolve("tls-any-peer.toml"),
+                Files.readString(directory.resolve("tls.toml"))
+                        .replaceFirst("peer-cert-allowed-cn.*", ""));
         Files.writeString(directory.resolve("plain.toml"), "");
     }
 
@@ -47,7 +51,7 @@ class RoleConfigTest {
         List<String> args = new ArrayList<>(List.of(flags.split(" ")));
         args.add("--config=" + directory.resolve(file + ".toml"));
         args.add("--data-dir=" + directory.resolve("data"));
-        if (file.equals("tls")) {
+        if (file.startsWith("tls")) {
             args.addAll(RoleCluster.tlsFlags(directory, "pd1"));
         }
         return ConfigLoader.load(args.toArray(String[]::new), Map.of());
@@ -96,6 +100,32 @@ class RoleConfigTest {
             delimiter = '|',
             textBlock =
                     """
+                    --cert-allowed-cn=pd3                  | 0
+                    --peer-cert-allowed-cn=pd3             | 0
+                    --peer-cert-allowed-hostname=127.0.0.1 | 0
+                    --cert-allowed-cn=pd3,store            | 2
+                    """)
+    void anotherLimitOfThePeerPortIsEnoughUnlessItAdmitsALimitedRole(String limit, int code) {
+        LoadResult result =
+                load(
+                        "tls-any-peer",
+                        String.join(
+                                " ",
+                                limit,
+                                "--config-check",
+                                "--peer-cert=" + directory.resolve("tls/pd3.pem"),
+                                "--peer-key=" + directory.resolve("tls/pd3-key.pem")));
+
+        LoadResult.Exit exit = assertInstanceOf(LoadResult.Exit.class, result);
+        assertEquals(code, exit.code(), exit.toString());
+        assertEquals(code != 0, exit.stderrText().contains("cert:store could bypass"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
                     pd1 | tls/ca.pem   | pd1 pd2 proxy
                     pd1 | copy.pem     | pd1 pd2 proxy
                     pd3 | tls/ca.pem   | refused
@@ -105,10 +135,10 @@ class RoleConfigTest {
     void rolesLimitThePeerPortUnlessItHasItsOwnCa(String peer, String ca, String names) {
         LoadResult result =
                 load(
-                        "tls",
+                        "tls-any-peer",
                         String.join(
                                 " ",
-                                "--peer-cert-allowed-cn= --role-proxy=cert:proxy",
+                                "--role-proxy=cert:proxy",
                                 "--peer-cacert=" + directory.resolve(ca),
                                 "--peer-cert=" + directory.resolve("tls/" + peer + ".pem"),
                                 "--peer-key=" + directory.resolve("tls/" + peer + "-key.pem")));
