@@ -12,7 +12,7 @@ import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.wire.metapb.Store;
 
 /**
- * Tells which store records a restore or force-new-cluster may have lost, and which were deleted on
+ * Knows which store records a restore or force-new-cluster may have lost, and which were deleted on
  * purpose.
  */
 public final class RecoveredRecords implements RecordReader {
