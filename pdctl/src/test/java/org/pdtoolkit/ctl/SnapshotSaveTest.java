@@ -51,10 +51,11 @@ class SnapshotSaveTest {
 
     static EtcdServer member(long revision, boolean quorum) {
         return new EtcdServer()
+                .on("Status", call -> call.reply(proto(1, proto(3, revision))))
                 .on(
                         "Range",
                         call -> {
-                            if (quorum || call.request().number(7) == 1) {
+                            if (quorum) {
                                 call.reply(proto(1, proto(3, revision)));
                             } else {
                                 call.end(14, "etcdserver: request timed out");

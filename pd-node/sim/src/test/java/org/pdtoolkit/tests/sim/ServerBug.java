@@ -24,8 +24,8 @@ enum ServerBug {
             patch(
                     "schedule",
                     "recovery/RecoveryEvidence.java",
-                    "store.silent(",
-                    "store.disconnected(")),
+                    "!store.removed() && !store.silent(",
+                    "!store.removed() && !store.disconnected(")),
 
     /** Unsafe recovery accepts all stores as failed. */
     RECOVERY_OF_EVERY_STORE(

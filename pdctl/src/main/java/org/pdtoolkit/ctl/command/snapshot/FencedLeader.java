@@ -61,7 +61,7 @@ final class FencedLeader {
     }
 
     SnapshotSource source() {
-        return new SnapshotSource(endpoint, SnapshotSource.revision(grpc, endpoint, true), false);
+        return new SnapshotSource(endpoint, SnapshotSource.localRevision(grpc, endpoint), false);
     }
 
     /** Throws if the member has committed an entry since {@link #await}. */

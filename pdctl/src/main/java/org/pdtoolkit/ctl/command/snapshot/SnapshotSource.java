@@ -42,11 +42,11 @@ record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
         SnapshotSource newest = null;
         for (Endpoint endpoint : Failover.silentLast(connection.endpoints())) {
             try {
-                long local = revision(grpc, endpoint, true);
+                long local = localRevision(grpc, endpoint);
                 if (newest == null || local > newest.revision()) {
                     newest = new SnapshotSource(endpoint, local, true);
                 }
-                return new SnapshotSource(endpoint, revision(grpc, endpoint, false), false);
+                return new SnapshotSource(endpoint, currentRevision(grpc, endpoint), false);
             } catch (CtlException e) {
                 Cancellation.check();
                 failures.add(e);
@@ -101,11 +101,20 @@ record SnapshotSource(Endpoint endpoint, long revision, boolean stale) {
         }
     }
 
-    /** Counts one key with a Range request, and returns the revision in the response header. */
-    static long revision(GrpcCall grpc, Endpoint endpoint, boolean serializable) {
-        ProtoMessage range =
-                new ProtoMessage().with(1, "health").with(7, serializable ? 1 : 0).with(9, 1);
-        return grpc.ask(SnapshotCommand.SAVE, endpoint, "etcdserverpb.KV/Range", range)
+    /** Returns a member's own revision. A member that refuses reads still reports its status. */
+    static long localRevision(GrpcCall grpc, Endpoint endpoint) {
+        return revision(grpc, endpoint, "Maintenance/Status", new ProtoMessage());
+    }
+
+    /** Counts one key with a linearizable Range request. */
+    private static long currentRevision(GrpcCall grpc, Endpoint endpoint) {
+        return revision(
+                grpc, endpoint, "KV/Range", new ProtoMessage().with(1, "health").with(9, 1));
+    }
+
+    private static long revision(
+            GrpcCall grpc, Endpoint endpoint, String method, ProtoMessage request) {
+        return grpc.ask(SnapshotCommand.SAVE, endpoint, "etcdserverpb." + method, request)
                 .message(1)
                 .number(3);
     }
