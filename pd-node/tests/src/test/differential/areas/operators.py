@@ -312,16 +312,22 @@ class Checkers(Operators):
             else n.get("config/replicate")["location-labels"]
         )
 
+        def zones(side):
+            peers = ends[side][0]["region"]["peers"]
+            return len({STORES.get(p["store_id"], "z2") for p in peers if p.get("role") != "Learner"})
+
         def result(side):
             end, names, words = ends[side]
             peers = end["region"]["peers"]
             voters = [p["store_id"] for p in peers if p.get("role") != "Learner"]
+            first = names[0] if names else "none"
+            gains = first == "move-to-better-location" and zones(side) > zones(1 - side)
             return "ok", {
-                "first": names[0] if names else "none",
+                "first": "voters-in-more-zones" if gains else first,
                 "voters": len(voters),
                 "learners": len(peers) - len(voters),
                 "on lost stores": len(gone & {p["store_id"] for p in peers}),
-                "zones": spread and len({STORES.get(s, "z2") for s in voters}),
+                "zones": spread and zones(side),
                 "endless": len(words) >= 25,
                 "end": [w for w in words if w[:5] in ("merge", "split")],
             }

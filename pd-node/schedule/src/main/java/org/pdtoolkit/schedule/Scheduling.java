@@ -10,6 +10,7 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Failures;
 import org.pdtoolkit.schedule.cluster.MaintenanceTracker;
+import org.pdtoolkit.schedule.cluster.RegionStateCounts;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreLifecycle;
 import org.pdtoolkit.schedule.operator.CancelReason;
@@ -253,10 +254,17 @@ public final class Scheduling {
 
     private RegionChange update(Region report, Region cached) {
         RegionIndex regions = cluster.regions();
-        Region before = regions.updateFlow(report);
+        Region before =
+                cached != null && sizeConditions(cached) == sizeConditions(report)
+                        ? regions.updateFlow(report)
+                        : null;
         return before != null
                 ? new RegionChange(cached, before, List.of(), null)
                 : new RegionChange(report, cached, regions.put(report), null);
+    }
+
+    private int sizeConditions(Region region) {
+        return RegionStateCounts.sizeConditions(region, cluster.settings(), cluster.regionSizes());
     }
 
     /** The cache ignores a growing down time, but a repair may wait for this very heartbeat. */

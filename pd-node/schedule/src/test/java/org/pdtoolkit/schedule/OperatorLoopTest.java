@@ -19,8 +19,6 @@ import org.pdtoolkit.schedule.operator.OperatorListener;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.store.NodeState;
-import org.pdtoolkit.schedule.store.Store;
 
 /** No region may make the scheduler create and cancel operators in a loop. */
 class OperatorLoopTest {
@@ -81,18 +79,15 @@ class OperatorLoopTest {
         assertNotNull(pd.operators().get(10), "a valid heartbeat ends the wait");
     }
 
-    /** The replica checker would remove a voter on which the quorum depends. */
     @Test
     void anOperatorThatIsAlwaysCanceledIsRetriedLessAndLessOften() {
-        set(Setting.ENABLE_PLACEMENT_RULES, false);
-        set(Setting.MAX_REPLICAS, 2L);
-        Store offline = cluster.stores().get(2);
-        offline.info(offline.info().withState(NodeState.REMOVING));
-        pd.regionHeartbeat(Fixture.region(1, "1*,2,3d"));
-        run(120);
+        pd.regionHeartbeat(Fixture.region(1, "1*,2"));
+        for (int second = 0; second < 120; second++) {
+            run(1);
+            pd.operators().cancel(1, CancelReason.STALE_STATUS);
+        }
         assertTrue(canceled.size() >= 5 && canceled.size() <= 9, canceled.size() + " canceled");
 
-        pd.regionHeartbeat(Fixture.region(1, "1*,2,3"));
         run(62);
         assertNotNull(pd.operators().get(1), "the delay is at most a minute");
     }

@@ -212,7 +212,7 @@ final class LocalForecast {
                             (long) store.figure("region_size", 0),
                             facts.build()));
         }
-        Checker checker = ClusterStatus.repairer(model.cluster);
+        Checker checker = Checker.repairer(model.cluster);
         boolean paused =
                 Fields.flagOrFalse(get("the checker", "checker/" + checker.text()), "paused");
         String balancer = SchedulerType.BALANCE_REGION.text();

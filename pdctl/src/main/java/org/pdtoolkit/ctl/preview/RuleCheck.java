@@ -41,7 +41,7 @@ public final class RuleCheck {
             PdClient client, StoreLiveness stores, Object config, Predicate<KeySpan> wanted) {
         boolean ruled = ClusterConfig.placementRulesEnabled(Json.field(config, "replication"));
         model = new ClusterModel(stores, config, ruled ? bundles(client, wanted) : null, null);
-        rules = ruled ? model.cluster.rules() : RuleSet.defaults(model.cluster.settings());
+        rules = model.cluster.effectiveRules();
     }
 
     /** Streams the rule groups, because each table with a policy has one. */

@@ -79,7 +79,7 @@ final class RepairDiagnosis {
     List<Finding> disabledRepair() {
         List<Finding> found = new ArrayList<>();
         found.addAll(zeroLimit(SOURCE, Setting.REPLICA_SCHEDULE_LIMIT, true));
-        Checker checker = ruled() ? Checker.RULE : Checker.REPLICA;
+        Checker checker = Checker.repairer(cluster);
         if (state.patrol().check().isPaused(checker)) {
             String name = checker.text();
             found.add(
@@ -114,16 +114,13 @@ final class RepairDiagnosis {
 
     /** Returns a finding if the replica checker is set to leave peers on Offline stores. */
     List<Finding> disabledDrain() {
-        if (ruled() || cluster.settings().enabled(Setting.ENABLE_REPLACE_OFFLINE_REPLICA)) {
+        if (cluster.rulesEnabled()
+                || cluster.settings().enabled(Setting.ENABLE_REPLACE_OFFLINE_REPLICA)) {
             return List.of();
         }
         return List.of(
                 Finding.of(SOURCE, Cause.REPAIR_DISABLED, "enable-replace-offline-replica is false")
                         .blocks("pdctl config set enable-replace-offline-replica true"));
-    }
-
-    private boolean ruled() {
-        return cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
     }
 
     /**

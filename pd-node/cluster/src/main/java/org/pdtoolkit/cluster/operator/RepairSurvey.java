@@ -29,8 +29,8 @@ public final class RepairSurvey {
     /** The most regions whose repair is diagnosed. */
     public static final int REGIONS_MAX = 1_000;
 
-    private static final int DIAGNOSES_PER_TASK = 20;
-    private static final int CHECKS_PER_TASK = 250;
+    /** Bounds the regions of a task, each of which may need a search of all stores. */
+    private static final int STORES_PER_TASK = 2_000;
 
     private static final RegionFilter UNHEALTHY =
             RegionFilter.ofChecks(
@@ -119,7 +119,9 @@ public final class RepairSurvey {
         Iterator<Region> next = scanned.iterator();
         return cluster.inSteps(
                 state -> {
-                    for (int i = 0; i < DIAGNOSES_PER_TASK && next.hasNext(); i++) {
+                    for (int more = 1 + regionsPerTask(state) / 10;
+                            more > 0 && next.hasNext();
+                            more--) {
                         // The region may have changed since the scan.
                         Region region = state.cluster().regions().get(next.next().id());
                         if (region != null
@@ -132,6 +134,10 @@ public final class RepairSurvey {
                 });
     }
 
+    private static int regionsPerTask(Scheduling state) {
+        return 10 + STORES_PER_TASK / (10 + state.cluster().stores().all().size());
+    }
+
     private void add(Scheduling state, Region region) {
         repairs.computeIfAbsent(
                         new RegionDiagnosis(state, region).repairState(), key -> new ArrayList<>())
@@ -140,14 +146,15 @@ public final class RepairSurvey {
 
     /** Returns whether regions are left to check. */
     private boolean checkSome(Scheduling state) {
-        List<Region> some = state.cluster().regions().scan(left, CHECKS_PER_TASK);
+        int limit = regionsPerTask(state);
+        List<Region> some = state.cluster().regions().scan(left, limit);
         Region found = state.patrol().check().firstWithWork(some);
         if (found != null) {
             complete = false;
             add(state, found);
             return false;
         }
-        if (some.size() < CHECKS_PER_TASK || some.get(some.size() - 1).endKey().isEmpty()) {
+        if (some.size() < limit || some.get(some.size() - 1).endKey().isEmpty()) {
             return false;
         }
         left = new KeySpan(some.get(some.size() - 1).endKey(), left.end());

@@ -50,7 +50,7 @@ final class TargetDiagnosis {
         cluster = state.cluster();
         texts = new ReasonText(state);
         rule = peer.rule();
-        ruled = cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
+        ruled = cluster.rulesEnabled();
     }
 
     /** Returns the causes, or an empty list if the peer can be added now. */
@@ -122,7 +122,7 @@ final class TargetDiagnosis {
     }
 
     private boolean matches(Store store) {
-        return store != null && store.up() && (!ruled || rule.allows(store));
+        return store != null && store.up() && rule.allows(store);
     }
 
     /** Returns whether the peer is to leave only because it shares a location with another. */

@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule.checker;
 
 import java.util.Arrays;
 import java.util.Optional;
+import org.pdtoolkit.schedule.cluster.Cluster;
 
 /** The checkers of {@link CheckerController}, each of which can be paused separately. */
 public enum Checker {
@@ -22,6 +23,11 @@ public enum Checker {
     /** Returns the name used in PD's API. */
     public String text() {
         return text;
+    }
+
+    /** Returns the checker that adds and replaces peers under the cluster's settings. */
+    public static Checker repairer(Cluster cluster) {
+        return cluster.rulesEnabled() ? RULE : REPLICA;
     }
 
     public static Optional<Checker> of(String text) {

@@ -45,8 +45,7 @@ public final class CheckerController {
     private final JointStateChecker joint;
     private final SplitChecker split;
     private final RuleChecker rules;
-    private final LearnerChecker learners;
-    private final ReplicaChecker replicas;
+
     private final AffinityChecker affinity;
     private final MergeChecker merges;
     private final RecentRegions merged;
@@ -75,8 +74,7 @@ public final class CheckerController {
         joint = new JointStateChecker(cluster);
         split = new SplitChecker(cluster);
         rules = new RuleChecker(cluster, pending, pendingMib);
-        learners = new LearnerChecker(cluster);
-        replicas = new ReplicaChecker(cluster, pending, pendingMib);
+
         affinity = new AffinityChecker(cluster, pendingMib);
         merges = new MergeChecker(cluster);
         merged = new RecentRegions(cluster, () -> MERGE_SETTLE_MILLIS);
@@ -100,7 +98,7 @@ public final class CheckerController {
     /**
      * Checks the region and returns one operator, the two operators of a merge, or an empty list if
      * no operator is possible or needed. Does not match the peers against the placement rules again
-     * if {@link RuleFitCache} shows that the region satisfies them.
+     * if {@link RuleFitCache} shows that this would find nothing.
      */
     public List<Operator> check(Region region, DiagnosisListener trail) {
         return check(region, trail, true);
@@ -183,40 +181,65 @@ public final class CheckerController {
     }
 
     private Operator repair(Region region, DiagnosisListener trail) {
-        return cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
-                ? checkRules(region, trail)
-                : checkReplicas(region, trail);
-    }
-
-    private Operator checkRules(Region region, DiagnosisListener trail) {
         long print = fitCache.fingerprint(region);
         if (!explaining && fitCache.isCached(region, print)) {
             return null;
         }
         fitCount++;
         RegionFit fit = Replicas.fit(cluster, region);
-        if (atReplicaLimit()) {
-            recordSkip(RuleChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
-            if (needsRepair(region, fit)) {
-                pending.recheckSoon(region.id());
-            }
+        Checker repairer = Checker.repairer(cluster);
+        String name = repairer.text() + "-checker";
+        // As in PD, promotions without placement rules have their own pause, and no limit.
+        boolean promotes =
+                repairer == Checker.REPLICA && region.peers().stream().anyMatch(Peer::isLearner);
+        if (!promotes && isHeld(repairer, region, fit, trail)) {
             return null;
         }
-        if (isPaused(Checker.RULE, region, trail)) {
-            return null;
+        Operator operator =
+                rules.check(
+                        region,
+                        fit,
+                        repairer == Checker.RULE
+                                ? trail
+                                : (by, reason, regionId, storeId) ->
+                                        trail.onSkipped(name, reason, regionId, storeId));
+        trail.onChecked(name, operator != null);
+        if (operator != null) {
+            boolean held =
+                    promotes
+                            && (operator.kinds().contains(OperatorKind.REPLICA)
+                                    ? isHeld(repairer, region, fit, trail)
+                                    : isPaused(Checker.LEARNER, region, trail));
+            return held ? null : operator;
         }
-        Operator operator = rules.check(region, fit, trail);
-        trail.onChecked(RuleChecker.NAME, operator != null);
-        if (operator == null && fit.satisfied() && !needsRepair(region, fit)) {
-            Reason reason = fit.valid() ? Reason.REGION_FITS : Reason.REGION_NOT_ISOLATED;
-            recordSkip(RuleChecker.NAME, reason, region, trail);
-            if (!pending.isQueued(region.id()) && !rules.refused()) {
+        if (!needsRepair(region, fit)) {
+            recordSkip(
+                    name,
+                    fit.valid() ? Reason.REGION_FITS : Reason.REGION_NOT_ISOLATED,
+                    region,
+                    trail);
+            if (rules.conclusive()) {
                 pending.stopWaiting(region.id());
-                // A forecast explains the leader's regions on another thread, under other settings.
-                fitCache.add(region, explaining ? 0 : print);
             }
         }
-        return operator;
+        // A forecast explains the leader's regions on another thread, under other settings.
+        if (rules.conclusive() && !explaining && fit.knownStores() == region.peerCount()) {
+            fitCache.add(region, print);
+        }
+        return null;
+    }
+
+    /** Returns whether the limit or a pause keeps repairs from starting. */
+    private boolean isHeld(
+            Checker repairer, Region region, RegionFit fit, DiagnosisListener trail) {
+        if (!atReplicaLimit()) {
+            return isPaused(repairer, region, trail);
+        }
+        recordSkip(repairer.text() + "-checker", Reason.SCHEDULE_LIMIT_REACHED, region, trail);
+        if (needsRepair(region, fit)) {
+            pending.recheckSoon(region.id());
+        }
+        return true;
     }
 
     private boolean needsRepair(Region region, RegionFit fit) {
@@ -232,26 +255,9 @@ public final class CheckerController {
         return false;
     }
 
-    private Operator checkReplicas(Region region, DiagnosisListener trail) {
-        fitCount++;
-        Operator operator =
-                isPaused(Checker.LEARNER, region, trail) ? null : learners.check(region, trail);
-        if (operator != null || isPaused(Checker.REPLICA, region, trail)) {
-            return operator;
-        }
-        operator = replicas.check(region, trail);
-        trail.onChecked(ReplicaChecker.NAME, operator != null);
-        if (operator != null && atReplicaLimit()) {
-            recordSkip(ReplicaChecker.NAME, Reason.SCHEDULE_LIMIT_REACHED, region, trail);
-            pending.recheckSoon(region.id());
-            return null;
-        }
-        return operator;
-    }
-
     private List<Operator> checkAffinity(Region region, DiagnosisListener trail) {
         if (cluster.affinity().isEmpty()
-                || !cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
+                || !cluster.rulesEnabled()
                 || isPaused(Checker.AFFINITY, region, trail)) {
             return List.of();
         }

@@ -2,7 +2,9 @@ package org.pdtoolkit.schedule.checker;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
@@ -61,9 +63,14 @@ final class LayoutRepair {
             return List.of();
         }
         List<Peer> possible = new ArrayList<>(region.peers());
+        // Stores that no rule tells apart are interchangeable, so the search needs only a few of
+        // each.
+        int wanted = rules.stream().mapToInt(Rule::count).sum();
+        Map<List<?>, Integer> alike = new HashMap<>();
         for (Store store : cluster.stores().all()) {
             if (region.peerOn(store.id()) == null
-                    && StorePicker.stateReason(cluster, store) == null) {
+                    && StorePicker.stateReason(cluster, store) == null
+                    && alike.merge(judge.kindOf(store), 1, Integer::sum) <= wanted) {
                 possible.add(Peer.voter(0, store.id()));
             }
         }
@@ -93,8 +100,10 @@ final class LayoutRepair {
         if (awaitsRegistration()) {
             return null;
         }
-        Runnable refused = () -> checker.onRefused(region, trail);
-        Operator operator = first(vacancies(), vacancy -> fill(vacancy, checker, trail), refused);
+
+        List<Vacancy> vacancies = vacancies();
+        Operator operator =
+                first(vacancies, vacancy -> fill(vacancy, checker, trail), checker, trail);
         if (operator != null) {
             return operator;
         }
@@ -105,24 +114,58 @@ final class LayoutRepair {
                     first(
                             now.served().get(i),
                             peer -> peer.isLearner() == learners ? null : changeRole(peer),
-                            refused);
+                            checker,
+                            trail);
         }
-        return operator != null
+        if (operator == null) {
+            operator = first(now.unused(), peer -> remove(peer, now), checker, trail);
+        }
+        return operator != null || !vacancies.isEmpty()
                 ? operator
-                : first(now.unused(), peer -> remove(peer, now), refused);
+                : first(
+                        heldByVoters(now),
+                        vacancy -> fill(vacancy, checker, trail),
+                        checker,
+                        trail);
     }
 
-    private <T> Operator first(List<T> choices, Function<T, Operator> create, Runnable refused) {
+    /** Returns the places of learners that voters hold, which the region cannot do without. */
+    private List<Vacancy> heldByVoters(Verdict now) {
+        List<Vacancy> held = new ArrayList<>();
+        for (int i = 0; i < rules.size(); i++) {
+            List<Peer> peers = now.served().get(i);
+            if (rules.get(i).role() == Rule.Role.LEARNER
+                    && peers.stream().anyMatch(peer -> !peer.isLearner() && surplus(peer) <= 0)) {
+                held.add(
+                        new Vacancy(
+                                rules.get(i),
+                                peers.stream()
+                                        .filter(Peer::isLearner)
+                                        .map(peer -> cluster.stores().get(peer.storeId()))
+                                        .toList()));
+            }
+        }
+        return held;
+    }
+
+    private <T> Operator first(
+            List<T> choices,
+            Function<T, Operator> create,
+            RuleChecker checker,
+            DiagnosisListener trail) {
         for (T choice : choices) {
             try {
-                Operator operator = create.apply(choice);
-                if (operator != null
-                        && operator.layoutChange().improves()
+                Operator operator = ReplicaAction.apply(cluster, region, create.apply(choice));
+                if (operator == null) {
+                    continue;
+                }
+                if (operator.layoutChange().improves()
                         && Hazards.ofOperator(cluster, region, operator) == null) {
                     return operator;
                 }
+                checker.postpone();
             } catch (OperatorRefused e) {
-                refused.run();
+                checker.onRefused(region, e, trail);
             }
         }
         return null;

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.rule.RegionFit;
@@ -59,8 +58,7 @@ public record MissingPeer(
                 }
             }
         }
-        if (!cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
-                || missing.stream().allMatch(peer -> peer.target != null || peer.temporary)) {
+        if (missing.stream().allMatch(peer -> peer.target != null || peer.temporary)) {
             return missing;
         }
         List<LayoutRepair.Vacancy> vacancies = new LayoutRepair(cluster, region).vacancies();

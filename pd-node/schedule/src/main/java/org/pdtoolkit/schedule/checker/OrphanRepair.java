@@ -1,9 +1,11 @@
 package org.pdtoolkit.schedule.checker;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.cluster.Moves;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
@@ -25,15 +27,22 @@ final class OrphanRepair {
     private final Cluster cluster;
     private final Region region;
     private final RegionFit fit;
+    private final RuleChecker checker;
     private final DiagnosisListener trail;
 
     /** The orphans, except those that may match a rule once their store has registered. */
     private final List<Peer> orphans;
 
-    OrphanRepair(Cluster cluster, Region region, RegionFit fit, DiagnosisListener trail) {
+    OrphanRepair(
+            Cluster cluster,
+            Region region,
+            RegionFit fit,
+            RuleChecker checker,
+            DiagnosisListener trail) {
         this.cluster = cluster;
         this.region = region;
         this.fit = fit;
+        this.checker = checker;
         this.trail = trail;
         orphans =
                 fit.orphans().isEmpty()
@@ -87,12 +96,35 @@ final class OrphanRepair {
     }
 
     private Operator removeFirst() {
-        for (Peer orphan : orphans) {
+        for (Peer orphan : cluster.rulesEnabled() ? orphans : fullestFirst()) {
             if (!Replicas.keptAfterRecovery(cluster, region, orphan)) {
                 return remove("remove-orphan-peer", orphan);
             }
         }
         return null;
+    }
+
+    /** Among equally good voters, PD's replica checker removes the one on the fullest store. */
+    private List<Peer> fullestFirst() {
+        List<Store> stores = new ArrayList<>(fit.rules().get(0).stores());
+        for (Peer orphan : orphans) {
+            if (orphan.isLearner()
+                    || unhealthy(orphan)
+                    || disconnected(orphan)
+                    || MissingPeer.isDue(cluster, region, orphan)) {
+                return orphans;
+            }
+            stores.add(cluster.stores().get(orphan.storeId()));
+        }
+        Store fullest =
+                checker.picker(region, fit.rules().get(0).rule(), false, trail)
+                        .toLeave(stores)
+                        .store();
+        Peer peer = region.peerOn(fullest.id());
+        return !Replicas.keptAfterRecovery(cluster, region, peer)
+                        && remove("remove-orphan-peer", peer).layoutChange().improves()
+                ? List.of(peer)
+                : orphans;
     }
 
     /**
@@ -145,7 +177,7 @@ final class OrphanRepair {
      * fits.
      */
     Operator replaceWithOrphan(Peer old) {
-        return replaceWithOrphan(old, store -> fit.canReplace(old.storeId(), store));
+        return replaceWithOrphan(old, store -> Moves.allowPeer(cluster, fit, old.storeId(), store));
     }
 
     /** Like {@link #replaceWithOrphan(Peer)}, with the caller's test of the orphan's store. */

@@ -12,10 +12,13 @@ import org.pdtoolkit.schedule.operator.CancelReason;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.operator.OperatorKind;
+import org.pdtoolkit.schedule.operator.RemovePeer;
 import org.pdtoolkit.schedule.operator.Step;
+import org.pdtoolkit.schedule.operator.TargetCheck;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Priority;
 
 /**
  * Scans all regions continuously and passes each to {@link CheckerController}. Regions that are
@@ -190,12 +193,36 @@ public final class Patrol {
     }
 
     private void queueIfNeeded(Region region) {
-        if (cluster.regions().reported(region) && operators.get(region.id()) == null) {
+        if (cluster.regions().reported(region)) {
             Urgency urgency = Urgency.of(cluster, region);
-            if (urgency.repairable()) {
+            if (urgency.repairable() && isFree(region) && !check.fitCache().isCached(region)) {
                 queue.add(region.id(), urgency);
             }
         }
+    }
+
+    /** Returns whether the region has no operator, or one that must give way to its repair. */
+    private boolean isFree(Region region) {
+        Operator running = operators.get(region.id());
+        if (running == null) {
+            return true;
+        }
+        return !isUrgentRepair(running)
+                && running.priority() != Priority.URGENT
+                && TargetCheck.chosenByPd(running)
+                && !region.inJointState()
+                && Urgency.of(cluster, region).repairable()
+                && running.steps().stream()
+                        .noneMatch(
+                                step ->
+                                        step instanceof RemovePeer remove
+                                                && MissingPeer.isDue(
+                                                        cluster, region, remove.peer()));
+    }
+
+    private static boolean isUrgentRepair(Operator operator) {
+        return operator.kinds().contains(OperatorKind.REPLICA)
+                && operator.priority().compareTo(Priority.HIGH) >= 0;
     }
 
     /** Continues the repair queue's pass. */
@@ -214,6 +241,7 @@ public final class Patrol {
             Region region = cluster.regions().get(id);
             if (region == null) {
                 queue.remove(id);
+                queue.unblock(id);
                 queue.missed(turn);
             } else if (checkRegion(region, trail)) {
                 queue.started();
@@ -240,12 +268,13 @@ public final class Patrol {
         }
         Urgency turn = queue.current();
         // At the limit no repair can overtake another, and the other checkers must still run.
-        if ((turn != null || criticalOnly)
-                && !check.atReplicaLimit()
-                && operators.get(region.id()) == null) {
+        if ((turn != null || criticalOnly) && !check.atReplicaLimit() && isFree(region)) {
             Urgency urgency = urgency(region);
             boolean behind = criticalOnly || turn.compareTo(urgency) < 0;
-            if (behind && urgency.need() != Urgency.Need.NONE && !urgency.critical()) {
+            if (behind
+                    && urgency.need() != Urgency.Need.NONE
+                    && !urgency.critical()
+                    && !check.fitCache().isCached(region)) {
                 queue.add(region.id(), urgency);
                 check.pending().remove(region.id());
                 return false;
@@ -342,9 +371,8 @@ public final class Patrol {
             operators.cancel(id, CancelReason.TIMEOUT);
         }
         queue.remove(id);
-        // Skip a region that has a running operator. Look it up again, because a waiting operator
-        // may have started in place of the one cancelled above.
-        if (operators.get(id) != null) {
+        // A waiting operator may have started in place of the one cancelled above.
+        if (!isFree(region)) {
             check.pending().remove(id);
             return false;
         }
@@ -354,7 +382,10 @@ public final class Patrol {
         int fits = check.fitCount();
         int requests = check.pending().requests();
         List<Operator> found = checkCatching(region, trail);
-        if (found.isEmpty()) {
+        if (check.fitCount() != fits) {
+            queue.unblock(id);
+        }
+        if (found.isEmpty() || (operators.get(id) != null && !isUrgentRepair(found.get(0)))) {
             if (check.pending().requests() != requests) {
                 park(region, throttles);
             } else if (check.fitCount() != fits) {
@@ -374,11 +405,16 @@ public final class Patrol {
         queue.park(region.id(), urgency(region), stoppedBy);
     }
 
-    /** Keeps the full scan from checking a region that cannot be repaired in every round. */
+    /** Keeps the full scan from searching a region that cannot be repaired in every round. */
     private void blockIfNeeded(Region region) {
         Urgency urgency = urgency(region);
-        if (urgency.need() != Urgency.Need.NONE) {
+        if (urgency.need() == Urgency.Need.NONE) {
+            return;
+        }
+        if (check.fitCache().isCached(region)) {
             queue.block(region.id(), urgency);
+        } else {
+            queue.delay(region.id(), urgency);
         }
     }
 
@@ -398,6 +434,7 @@ public final class Patrol {
             blockIfNeeded(region);
             return false;
         }
+        operators.cancel(region.id(), CancelReason.REPAIR_FIRST);
         if (!operators.admits(found)) {
             return false;
         }

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -17,6 +18,9 @@ import org.pdtoolkit.schedule.store.Store;
  * ends, a <i>pass</i> offers the free capacity to the most urgent group first. A group is left
  * after {@link #MISSES_MAX} regions could not use the capacity, so regions that cannot be repaired
  * do not starve the others. The regions of a group take turns.
+ *
+ * <p>A region for which no repair exists leaves its group. When a change brings it back, it queues
+ * behind the regions of the same urgency that have not been searched in vain.
  */
 final class RepairQueue {
     static final int REGIONS_MAX = 100_000;
@@ -25,8 +29,8 @@ final class RepairQueue {
     /** The full scan checks a queued region this often, in case no throttle shows a change. */
     private static final long RECHECK_MILLIS = 10_000;
 
-    /** The same for a region that waits for something else than a throttle, such as a new store. */
-    private static final long BLOCKED_RECHECK_MILLIS = 1_000;
+    /** The same for a region whose repair was refused or failed a moment ago. */
+    private static final long DELAY_MILLIS = 1_000;
 
     /** How many regions that wait for other stores {@link #next} skips at most. */
     private static final int SKIPS_MAX = 1_024;
@@ -55,6 +59,9 @@ final class RepairQueue {
     private final Map<Long, Entry> entries = new HashMap<>();
     private final TreeMap<Urgency, Group> groups = new TreeMap<>();
 
+    /** The regions whose last search found no repair. */
+    private final Map<Long, Urgency> blocked = new HashMap<>();
+
     /** The throttles that regions wait for, and whether each held when it was last checked. */
     private final Map<Throttle, Boolean> throttles = new LinkedHashMap<>();
 
@@ -77,7 +84,8 @@ final class RepairQueue {
     }
 
     /** Queues a region without a check and starts a pass, unless it has its turn already. */
-    void add(long regionId, Urgency urgency) {
+    void add(long regionId, Urgency need) {
+        Urgency urgency = need.equals(blocked.get(regionId)) ? need.retry() : need;
         Entry old = entries.get(regionId);
         boolean known = old != null && old.urgency.equals(urgency) && old.stores != 0;
         if (!known && put(regionId, new Entry(urgency, ALL_STORES, cluster.now()))) {
@@ -97,8 +105,19 @@ final class RepairQueue {
     }
 
     /** Queues a region that no store limit keeps from its repair. Passes skip such a region. */
+    void delay(long regionId, Urgency urgency) {
+        put(regionId, new Entry(urgency, 0, cluster.now() + DELAY_MILLIS));
+    }
+
+    /** Records that the region needs a repair, and that none exists. */
     void block(long regionId, Urgency urgency) {
-        put(regionId, new Entry(urgency, 0, cluster.now() + BLOCKED_RECHECK_MILLIS));
+        if (blocked.size() < REGIONS_MAX) {
+            blocked.put(regionId, urgency);
+        }
+    }
+
+    void unblock(long regionId) {
+        blocked.remove(regionId);
     }
 
     /** Starts a pass when the throttle ends. */
@@ -241,15 +260,15 @@ final class RepairQueue {
         return entries.size();
     }
 
-    /** Returns the number of queued regions that lack working voters. */
+    /** Returns the number of queued or blocked regions that lack working voters. */
     int lackingVoters() {
-        int count = 0;
-        for (Map.Entry<Urgency, Group> group : groups.entrySet()) {
-            count +=
-                    group.getKey().need() == Urgency.Need.VOTER
-                            ? group.getValue().regions.size()
-                            : 0;
-        }
-        return count;
+        return (int)
+                Stream.concat(
+                                entries.values().stream()
+                                        .map(Entry::urgency)
+                                        .filter(one -> !one.retried()),
+                                blocked.values().stream())
+                        .filter(urgency -> urgency.need() == Urgency.Need.VOTER)
+                        .count();
     }
 }

@@ -20,7 +20,8 @@ import org.pdtoolkit.schedule.rule.Rule;
  * no rule, then {@link RuleRepair} handles each rule. A rule that cannot be repaired does not block
  * the next rule. {@link LayoutRepair} handles what remains.
  *
- * <p>Corresponds to PD's pkg/schedule/checker/rule_checker.go.
+ * <p>This is the only search for repairs. It stands for PD's rule checker, and with {@link
+ * ReplicaAction} for its replica and learner checkers.
  */
 final class RuleChecker {
     static final String NAME = "rule-checker";
@@ -46,7 +47,8 @@ final class RuleChecker {
     /** Whether a repair of the region that is being checked waits for a store or a limit. */
     private boolean waits;
 
-    private boolean refused;
+    /** Whether the result of the last check depends on a state that may pass unnoticed. */
+    private boolean tentative;
 
     /** The time at which a witness of each region last became a full peer. */
     private final Map<Long, Long> fullPeers = new HashMap<>();
@@ -62,6 +64,7 @@ final class RuleChecker {
 
     /** Returns the next operator for the region, or null if none is possible or needed. */
     Operator check(Region region, RegionFit fit, DiagnosisListener trail) {
+        tentative = true;
         if (!region.hasValidLeader()) {
             trail.onSkipped(NAME, Reason.REGION_NO_LEADER, region.id(), 0);
             return null;
@@ -81,21 +84,24 @@ final class RuleChecker {
     }
 
     private Operator repair(Region region, RegionFit fit, DiagnosisListener trail) {
-        OrphanRepair orphans = new OrphanRepair(cluster, region, fit, trail);
+        OrphanRepair orphans = new OrphanRepair(cluster, region, fit, this, trail);
         RuleRepair repair = new RuleRepair(cluster, region, fit, orphans, this, trail);
         boolean atRisk = false;
         waits = false;
-        refused = false;
+        tentative = false;
         for (int i = -1; i < fit.rules().size(); i++) {
             try {
-                Operator operator = i < 0 ? orphans.repair() : repair.repair(fit.rules().get(i));
+                Operator operator =
+                        i < 0
+                                ? ReplicaAction.apply(cluster, region, orphans.repair())
+                                : repair.repair(fit.rules().get(i));
                 if (operator != null
                         && Hazards.ofOperator(cluster, region, operator.withinRules()) == null) {
                     return operator;
                 }
                 atRisk |= operator != null;
             } catch (OperatorRefused e) {
-                onRefused(region, trail);
+                onRefused(region, e, trail);
             }
         }
         Operator operator = null;
@@ -103,7 +109,8 @@ final class RuleChecker {
             // The repair is unsafe for the region, so skip it and try to remove an orphan on a down
             // store instead. PD would run the repair anyway and leave the region unable to write.
             trail.onSkipped(NAME, Reason.REGION_AT_RISK, region.id(), 0);
-            operator = orphans.removeDownOrphan();
+            tentative = true;
+            operator = ReplicaAction.apply(cluster, region, orphans.removeDownOrphan());
         }
         boolean settled =
                 fit.valid()
@@ -115,14 +122,19 @@ final class RuleChecker {
     }
 
     /** Records that a repair of the region could not be built. */
-    void onRefused(Region region, DiagnosisListener trail) {
-        refused = true;
+    void onRefused(Region region, OperatorRefused cause, DiagnosisListener trail) {
+        tentative |= cause != RuleRepair.NO_STORE;
         trail.onSkipped(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
     }
 
-    /** Returns whether the last check found a repair that a passing state may have prevented. */
-    boolean refused() {
-        return refused;
+    /** Records that a repair was put off for a reason that {@link RuleFitCache} does not watch. */
+    void postpone() {
+        tentative = true;
+    }
+
+    /** Returns whether the last check has the same result until the cache's inputs change. */
+    boolean conclusive() {
+        return !tentative && !waits;
     }
 
     /** Records that no target store was found for the region. */

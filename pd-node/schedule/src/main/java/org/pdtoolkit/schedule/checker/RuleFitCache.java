@@ -1,34 +1,34 @@
 package org.pdtoolkit.schedule.checker;
 
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.option.Settings;
+import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreAssessment.State;
-import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
- * Caches which regions satisfy their placement rules, so that they are not fitted again until a
- * relevant input changes. The inputs are the region's epoch, leader and rules, the settings, and
- * each store's labels, state, liveness and free space.
+ * Caches which regions need no repair, or can get none, so that they are not searched again until
+ * something changes that could help.
  *
- * <p>The inputs are hashed into one fingerprint, which is kept with the region.
+ * <p>The inputs are hashed into one fingerprint, which is kept with the region: its epoch, leader
+ * and rules, the condition of its peers and their stores, and a count of the changes that can help
+ * any region. The failure or the drain of another store is no such change.
  */
 final class RuleFitCache {
     /**
      * The properties of a store on which cached results depend.
      *
-     * @param open whether the store can accept peers, and so may be a better location for a region
+     * @param open whether no lasting state keeps repairs off the store
      */
     private record StoreInputs(
-            long id, NodeState state, Map<String, String> labels, boolean open) {}
+            long id, NodeState state, Map<String, String> labels, boolean open, boolean down) {}
 
     private final Cluster cluster;
 
@@ -37,11 +37,16 @@ final class RuleFitCache {
     private Settings settings;
     private List<StoreInputs> places = List.of();
 
-    /** The cache generation, incremented whenever a change invalidates all cached results. */
+    private long keepSurplusBelow;
+
+    /** Counts the changes of stores and settings. */
     private long generation;
 
-    /** The stores that are not up or are disconnected. Regions on these stores are never cached. */
-    private final Set<Long> troubled = new HashSet<>();
+    /** Counts those of the changes that invalidate all cached results. */
+    private long openings;
+
+    /** The {@link #condition} of each store that is not in the normal one. */
+    private final Map<Long, Integer> troubled = new HashMap<>();
 
     RuleFitCache(Cluster cluster) {
         this.cluster = cluster;
@@ -58,30 +63,49 @@ final class RuleFitCache {
      */
     void refresh() {
         troubled.clear();
-        boolean same =
-                settings == cluster.settings() && places.size() == cluster.stores().all().size();
-        int i = 0;
+        boolean opened =
+                settings != cluster.settings()
+                        || keepSurplusBelow != cluster.keepSurplusBelow()
+                        || places.size() != cluster.stores().all().size();
+        boolean changed = opened;
+        List<StoreInputs> now = new ArrayList<>(places.size());
         for (Store store : cluster.stores().all()) {
             StoreAssessment known = cluster.assess(store);
-            if (!store.up() || !known.connected()) {
-                troubled.add(store.id());
+            if (condition(store, known) != 0) {
+                troubled.put(store.id(), condition(store, known));
             }
-            same = same && matches(known, places.get(i++));
-        }
-        if (!same) {
-            generation++;
-            settings = cluster.settings();
-            places = new ArrayList<>();
-            for (Store store : cluster.stores().all()) {
-                StoreInfo info = store.info();
-                places.add(
-                        new StoreInputs(
-                                store.id(),
-                                info.state(),
-                                info.labels(),
-                                open(cluster.assess(store))));
+            boolean open = StorePicker.stateReason(cluster, store) == null;
+            StoreInputs place =
+                    new StoreInputs(
+                            store.id(),
+                            store.info().state(),
+                            store.info().labels(),
+                            open,
+                            known.is(State.DOWN));
+            StoreInputs old = opened ? place : places.get(now.size());
+            if (!place.equals(old)) {
+                changed = true;
+                opened =
+                        place.id != old.id
+                                || !place.labels.equals(old.labels)
+                                || (open && !old.open);
             }
+            now.add(place);
         }
+        generation += changed ? 1 : 0;
+        openings += opened ? 1 : 0;
+        settings = cluster.settings();
+        keepSurplusBelow = cluster.keepSurplusBelow();
+        places = now;
+    }
+
+    /** Returns a bit for each state of a store that decides what becomes of its own peers. */
+    private static int condition(Store store, StoreAssessment known) {
+        return (store.up() ? 0 : 1)
+                | (known.connected() ? 0 : 2)
+                | (known.absent() ? 4 : 0)
+                | (known.is(State.DOWN) ? 8 : 0)
+                | (store.inMaintenance() ? 16 : 0);
     }
 
     /** Returns a number that changes whenever {@link #refresh} finds a change. */
@@ -90,38 +114,26 @@ final class RuleFitCache {
     }
 
     /**
-     * Returns whether the store can accept peers. Ignores temporary states such as busy, because a
-     * region that is waiting for such a state to end is never cached.
-     */
-    private static boolean open(StoreAssessment store) {
-        return !store.is(State.LOW_SPACE) && !store.is(State.DOWN);
-    }
-
-    private static boolean matches(StoreAssessment store, StoreInputs place) {
-        return store.id() == place.id
-                && open(store) == place.open
-                && store.info().state() == place.state
-                && (store.info().labels() == place.labels
-                        || store.info().labels().equals(place.labels));
-    }
-
-    /**
      * Returns the fingerprint of the region's inputs, or 0 if the region must be checked regardless
      * of the cache.
      */
     long fingerprint(Region region) {
-        int rules = cluster.rules().stamp(region.span());
-        if (disabled || rules == 0 || !region.hasLeader() || !region.healthy()) {
+        int rules = cluster.effectiveRules().stamp(region.span());
+        if (disabled || rules == 0 || !region.hasLeader()) {
             return 0;
         }
-        if (!troubled.isEmpty()) {
-            for (int peer = 0; peer < region.peerCount(); peer++) {
-                if (troubled.contains(region.storeId(peer))) {
-                    return 0;
-                }
-            }
+        long print = mix(openings, rules);
+        boolean well = region.healthy();
+        for (int peer = 0; well && !troubled.isEmpty() && peer < region.peerCount(); peer++) {
+            well = !troubled.containsKey(region.storeId(peer));
         }
-        long print = mix(generation, rules);
+        for (Peer peer : well ? List.<Peer>of() : region.peers()) {
+            int state =
+                    (region.isPending(peer.id()) ? 1 : 0)
+                            | (region.down(peer.id()) == null ? 0 : 2)
+                            | (MissingPeer.isDue(cluster, region, peer) ? 4 : 0);
+            print = mix(mix(print, state), troubled.getOrDefault(peer.storeId(), 0));
+        }
         print = mix(print, region.epoch().version());
         print = mix(print, region.epoch().confVer());
         print = mix(print, region.leaderId());
@@ -138,12 +150,16 @@ final class RuleFitCache {
         return mixed ^ (mixed >>> 31);
     }
 
+    boolean isCached(Region region) {
+        return isCached(region, fingerprint(region));
+    }
+
     boolean isCached(Region region, long print) {
         return print != 0 && cluster.regions().isMarked(region, print);
     }
 
     /**
-     * Caches that the region satisfies its rules.
+     * Caches that no repair was found for the region.
      *
      * @param print the result of {@link #fingerprint} from before the region was checked
      */

@@ -29,6 +29,9 @@ import org.pdtoolkit.schedule.store.Store;
  * peers, replace down or offline peers, fix roles, and improve isolation.
  */
 final class RuleRepair {
+    /** The refusal if no store is suitable. {@link RuleChecker#noStore} knows for how long. */
+    static final OperatorRefused NO_STORE = new OperatorRefused("no suitable store was found");
+
     private final Cluster cluster;
     private final Region region;
     private final RegionFit fit;
@@ -54,7 +57,8 @@ final class RuleRepair {
         this.checker = checker;
         this.trail = trail;
         witnesses =
-                cluster.settings().enabled(Setting.ENABLE_WITNESS)
+                cluster.rulesEnabled()
+                        && cluster.settings().enabled(Setting.ENABLE_WITNESS)
                         && Feature.SWITCH_WITNESS.supported(cluster.settings());
     }
 
@@ -64,8 +68,9 @@ final class RuleRepair {
      * @throws OperatorRefused if the rule needs a repair that is not possible now
      */
     Operator repair(RuleFit served) {
-        if (Replicas.lacksPeer(cluster, region, fit, served)) {
-            return add(served);
+        if (Replicas.lacksPeer(cluster, region, fit, served)
+                && ReplicaAction.MAKE_UP.enabled(cluster)) {
+            return named(add(served));
         }
         OperatorRefused refused = null;
         for (Peer peer : downFirst(served.peers())) {
@@ -73,16 +78,16 @@ final class RuleRepair {
                 break;
             }
             try {
-                Operator operator = repairDownOrOffline(served, peer);
+                Operator operator = named(repairDownOrOffline(served, peer));
                 if (operator != null) {
                     return operator;
                 }
             } catch (OperatorRefused e) {
-                refused = e;
+                refused = refused != null && e == NO_STORE ? refused : e;
             }
         }
         for (Peer peer : served.otherRole()) {
-            Operator operator = repairRole(served.rule(), peer);
+            Operator operator = named(repairRole(served.rule(), peer));
             if (operator != null) {
                 return operator;
             }
@@ -91,7 +96,11 @@ final class RuleRepair {
             throw refused;
         }
         // The location of a peer on an unregistered store is unknown.
-        return served.peers().size() < served.rule().count() ? null : improve(served);
+        return served.peers().size() < served.rule().count() ? null : named(improve(served));
+    }
+
+    private Operator named(Operator repair) {
+        return ReplicaAction.apply(cluster, region, repair);
     }
 
     /**
@@ -112,7 +121,7 @@ final class RuleRepair {
             return addTo(served.rule(), pick.store());
         }
         checker.noStore(region, pick);
-        throw new OperatorRefused("no suitable store was found for the region's missing peer");
+        throw NO_STORE;
     }
 
     private Operator addTo(Rule rule, Store store) {
@@ -178,6 +187,7 @@ final class RuleRepair {
                 try {
                     return pick.store() == null ? null : addTo(rule, pick.store());
                 } catch (OperatorRefused e) {
+                    checker.postpone();
                     return null;
                 }
             }
@@ -216,7 +226,7 @@ final class RuleRepair {
             checker.noStore(region, pick);
             Operator operator = orphans.replaceWithOrphan(peer);
             if (operator == null) {
-                throw new OperatorRefused("no suitable store was found for the replacement peer");
+                throw NO_STORE;
             }
             return operator;
         }
@@ -309,6 +319,7 @@ final class RuleRepair {
             return transferLeader("fix-follower-role", peer);
         }
         if (!peer.witness() && asWitness(rule)) {
+            checker.postpone();
             boolean wait =
                     checker.becameFullLately(region.id()) || !region.pendingPeers().isEmpty();
             return wait ? null : switchWitness("fix-witness-peer", peer, true);

@@ -14,7 +14,6 @@ import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorFactory;
 import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.operator.OperatorRefused;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 
 /** Splits regions that span a boundary of region labels or placement rules. */
@@ -83,8 +82,7 @@ final class SplitChecker {
             }
             return split(region, AT_LABELS, cluster.labels().splitKeys(region.span()), trail);
         }
-        if (cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
-                && cluster.rules().splits(region.span())) {
+        if (cluster.effectiveRules().splits(region.span())) {
             return split(
                     region, "rule-split-region", cluster.rules().splitKeys(region.span()), trail);
         }

@@ -13,7 +13,6 @@ import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreScores;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.rule.Isolation;
@@ -408,9 +407,7 @@ final class StorePicker {
         if (Isolation.shared(rule, store, isolated)) {
             return Reason.STORE_NOT_MATCH_ISOLATION;
         }
-        // Label constraints apply only if placement rules are enabled.
-        boolean ruled = cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
-        return !ruled || rule.allows(store) ? null : Reason.STORE_NOT_MATCH_RULE;
+        return rule.allows(store) ? null : Reason.STORE_NOT_MATCH_RULE;
     }
 
     private Reason unavailableReason(Store store) {
@@ -437,19 +434,11 @@ final class StorePicker {
     }
 
     /**
-     * Selects the store to remove a peer from: the fullest of the least isolated stores. Returns
-     * null if all stores are temporarily unavailable.
-     */
-    Store toRemove(List<Store> stores) {
-        return fullest(leastIsolated(availableSources(stores), stores));
-    }
-
-    /**
-     * Like {@link #toRemove}, but ranks isolation before availability: if all the least isolated
-     * stores are temporarily unavailable, still returns one of them.
+     * Selects the store to remove a peer from: the fullest of the least isolated stores, even if
+     * all of them are temporarily unavailable.
      */
     Pick toLeave(List<Store> stores) {
-        List<Store> crowded = leastIsolated(stores, stores);
+        List<Store> crowded = leastIsolated(stores);
         List<Store> free = availableSources(crowded);
         return new Pick(fullest(free.isEmpty() ? crowded : free), free.isEmpty());
     }
@@ -468,10 +457,10 @@ final class StorePicker {
         return free;
     }
 
-    private List<Store> leastIsolated(List<Store> candidates, List<Store> all) {
+    private List<Store> leastIsolated(List<Store> all) {
         List<Store> closest = new ArrayList<>();
         double least = Double.MAX_VALUE;
-        for (Store store : candidates) {
+        for (Store store : all) {
             double distance = Isolation.towards(store, all, rule.locationLabels());
             if (distance < least) {
                 closest.clear();

@@ -1,5 +1,6 @@
 package org.pdtoolkit.schedule.checker;
 
+import java.util.Comparator;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.region.Peer;
@@ -13,8 +14,11 @@ import org.pdtoolkit.schedule.store.Store;
  *
  * @param spare for {@link Need#VOTER}, how many more voters may fail without an outage
  * @param live for {@link Need#VOTER}, the number of working voters
+ * @param due the number of peers to replace
+ * @param retried whether an earlier search found no repair, and the region has not changed since
  */
-record Urgency(Need need, int spare, int live) implements Comparable<Urgency> {
+record Urgency(Need need, int spare, int live, int due, boolean retried)
+        implements Comparable<Urgency> {
     /** What a region needs, in the order of repair. */
     enum Need {
         /** The region has fewer working voters than its rules require. */
@@ -29,7 +33,14 @@ record Urgency(Need need, int spare, int live) implements Comparable<Urgency> {
         QUORUM
     }
 
-    static final Urgency NONE = new Urgency(Need.NONE, 0, 0);
+    static final Urgency NONE = new Urgency(Need.NONE, 0, 0, 0, false);
+
+    private static final Comparator<Urgency> ORDER =
+            Comparator.comparing(Urgency::need)
+                    .thenComparingInt(Urgency::spare)
+                    .thenComparingInt(Urgency::live)
+                    .thenComparing(Urgency::retried)
+                    .thenComparingInt(urgency -> -urgency.due);
 
     static Urgency of(Cluster cluster, Region region) {
         int wantedVoters = 0;
@@ -39,16 +50,17 @@ record Urgency(Need need, int spare, int live) implements Comparable<Urgency> {
             wantedVoters += rule.role() == Rule.Role.LEARNER ? 0 : rule.count();
         }
         int voters = 0;
-        boolean due = false;
+        int due = 0;
         for (Peer peer : region.peers()) {
             Store store = cluster.stores().get(peer.storeId());
-            due |=
+            boolean replace =
                     store == null
                             ? !Replicas.awaitsRegistration(cluster, region, peer)
                             : !store.up() || Replicas.lost(cluster, region, peer);
+            due += replace ? 1 : 0;
             voters += peer.isLearner() ? 0 : 1;
         }
-        if (!due && voters >= wantedVoters && region.peers().size() >= wanted) {
+        if (due == 0 && voters >= wantedVoters && region.peers().size() >= wanted) {
             return NONE;
         }
         int live = 0;
@@ -60,13 +72,17 @@ record Urgency(Need need, int spare, int live) implements Comparable<Urgency> {
         }
         int spare = live - (voters / 2 + 1);
         if (spare < 0) {
-            return new Urgency(Need.QUORUM, 0, 0);
+            return new Urgency(Need.QUORUM, 0, 0, 0, false);
         }
         if (live < Math.max(wantedVoters, voters)) {
-            return new Urgency(Need.VOTER, spare, live);
+            return new Urgency(Need.VOTER, spare, live, due, false);
         }
         boolean complete = working >= Math.max(wanted, region.peers().size());
-        return new Urgency(complete ? Need.DRAIN : Need.LEARNER, 0, 0);
+        return new Urgency(complete ? Need.DRAIN : Need.LEARNER, 0, 0, due, false);
+    }
+
+    Urgency retry() {
+        return new Urgency(need, spare, live, due, true);
     }
 
     /** Returns whether the region needs a peer and can get one. */
@@ -81,11 +97,6 @@ record Urgency(Need need, int spare, int live) implements Comparable<Urgency> {
 
     @Override
     public int compareTo(Urgency other) {
-        if (need != other.need) {
-            return need.compareTo(other.need);
-        }
-        return spare != other.spare
-                ? Integer.compare(spare, other.spare)
-                : Integer.compare(live, other.live);
+        return ORDER.compare(this, other);
     }
 }

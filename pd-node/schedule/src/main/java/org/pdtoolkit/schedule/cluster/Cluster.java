@@ -37,6 +37,10 @@ public final class Cluster {
     private final RandomGenerator random;
     private Settings settings = Settings.DEFAULTS;
     private RuleSet rules = RuleSet.defaults(settings);
+
+    /** The replacement of {@link #rules} while placement rules are disabled, or null. */
+    private RuleSet withoutRules;
+
     private RegionLabels labels = RegionLabels.NONE;
     private RegionSizes regionSizes = RegionSizes.DEFAULT;
     private List<KeySpan> reserved = List.of();
@@ -132,6 +136,17 @@ public final class Cluster {
     public void settings(Settings changed) {
         rules = rules.withReplicationSettings(settings, changed);
         settings = changed;
+        withoutRules =
+                changed.enabled(Setting.ENABLE_PLACEMENT_RULES) ? null : RuleSet.disabled(changed);
+    }
+
+    public boolean rulesEnabled() {
+        return withoutRules == null;
+    }
+
+    /** Returns the rules that scheduling follows: the stored ones, or one default rule. */
+    public RuleSet effectiveRules() {
+        return withoutRules == null ? rules : withoutRules;
     }
 
     public RuleSet rules() {

@@ -77,8 +77,7 @@ public final class MergeEligibility {
     }
 
     private static Boundary ruleBoundary(Cluster cluster, KeySpan span) {
-        if (cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
-                && cluster.rules().splits(span)) {
+        if (cluster.effectiveRules().splits(span)) {
             return Boundary.PLACEMENT_RULE;
         }
         return cluster.labels().splits(span) ? Boundary.LABEL_RULE : null;

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
 import org.pdtoolkit.schedule.rule.Rule;
@@ -16,15 +15,13 @@ import org.pdtoolkit.schedule.store.Store;
  * only one scheduler run.
  */
 public final class PeerShare {
-    private final Cluster cluster;
+
     private final StoreWeights.ByRule weights;
     private final Part part;
     private final Map<Rule, Double> demand = new LinkedHashMap<>();
 
     /** Each store's share of the leaders, by store id. */
     private final Map<Long, Double> leaders = new HashMap<>();
-
-    private long regions;
 
     /**
      * Creates a calculator for one scheduler run.
@@ -34,16 +31,16 @@ public final class PeerShare {
      *     {@code FOLLOWER} for all peers regardless of role
      */
     public PeerShare(Cluster cluster, List<Store> stores, Part part, List<KeySpan> spans) {
-        this.cluster = cluster;
+
         this.weights = new StoreWeights.ByRule(cluster, stores);
         this.part = part;
         for (KeySpan span : spans) {
-            regions += cluster.regions().count(span);
+
             if (part == Part.LEADER) {
-                RuleDemand.together(cluster.rules(), span, cluster.regions()::count)
+                RuleDemand.together(cluster.effectiveRules(), span, cluster.regions()::count)
                         .forEach((rules, count) -> addLeaders(Rule.leading(rules), count, stores));
             } else {
-                RuleDemand.of(cluster.rules(), span, cluster.regions()::count)
+                RuleDemand.of(cluster.effectiveRules(), span, cluster.regions()::count)
                         .forEach((rule, count) -> demand.merge(rule, count, Double::sum));
             }
         }
@@ -59,14 +56,12 @@ public final class PeerShare {
     }
 
     public double of(Store store) {
-        if (!cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)) {
-            return regions * perRegion(store, weights.withoutRules());
-        }
+
         double share = leaders.getOrDefault(store.id(), 0.0);
         for (Map.Entry<Rule, Double> kind : demand.entrySet()) {
             Rule rule = kind.getKey();
             if (counts(rule) && rule.allows(store)) {
-                share += kind.getValue() * perRegion(store, weights.of(rule));
+                share += kind.getValue() * weights.of(rule).replicas(store);
             }
         }
         return share;
@@ -74,9 +69,5 @@ public final class PeerShare {
 
     private boolean counts(Rule rule) {
         return part != Part.LEARNER || rule.role() == Rule.Role.LEARNER;
-    }
-
-    private double perRegion(Store store, StoreWeights among) {
-        return part == Part.LEADER ? 1.0 / among.size() : among.replicas(store);
     }
 }

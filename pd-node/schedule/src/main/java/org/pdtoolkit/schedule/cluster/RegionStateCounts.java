@@ -3,7 +3,6 @@ package org.pdtoolkit.schedule.cluster;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,19 +14,20 @@ import java.util.function.Predicate;
 import org.pdtoolkit.schedule.option.RegionSizes;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
-import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.region.RegionIndex;
 import org.pdtoolkit.schedule.region.RegionReader;
+import org.pdtoolkit.schedule.region.RegionTraits;
 import org.pdtoolkit.schedule.rule.Isolation;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
+import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
- * Finds and counts regions in abnormal states. A query scans a snapshot of all regions, without
- * blocking the cluster, unless the index's counts show that there is none to find.
+ * Finds and counts regions in abnormal states. A query reads a snapshot, without blocking the
+ * cluster. It skips the parts in which an earlier query under the same rules and settings found
+ * nothing.
  *
  * <p>Create an instance on the "regions" thread, which takes constant time. The instance is then
  * thread-safe.
@@ -71,55 +71,25 @@ public final class RegionStateCounts {
     private final RegionSizes sizes;
     private final List<String> labels;
 
-    /** The number of peers that every region should have, or -1 if that depends on its keys. */
-    private final long wantedEverywhere;
-
+    private final int version;
     private final Set<Long> removing = new HashSet<>();
 
-    /** The states that no region is in. */
-    private final Set<Condition> absent = EnumSet.noneOf(Condition.class);
-
-    /**
-     * Copies of the stores by id, used to compute isolation levels. TiFlash stores are excluded.
-     */
-    private final Map<Long, Store> stores = new HashMap<>();
+    private final List<StoreInfo> stores = new ArrayList<>();
 
     private RegionStateCounts(Cluster cluster) {
         regions = cluster.regions().snapshot();
-        rules = cluster.rules();
+        rules = cluster.effectiveRules();
         settings = cluster.settings();
         sizes = cluster.regionSizes();
         labels = settings.strings(Setting.LOCATION_LABELS);
-        if (!settings.enabled(Setting.ENABLE_PLACEMENT_RULES)) {
-            wantedEverywhere = settings.count(Setting.MAX_REPLICAS);
-        } else {
-            wantedEverywhere =
-                    rules.splits(KeySpan.ALL) ? -1 : peersOf(rules.of(Region.builder(0).build()));
-        }
+
         for (Store store : cluster.stores().all()) {
             if (store.removing()) {
                 removing.add(store.id());
             }
-            if (!store.info().tiflash()) {
-                stores.put(store.id(), new Store(store.info()));
-            }
+            stores.add(store.info());
         }
-        findAbsent(cluster.regions());
-    }
-
-    private void findAbsent(RegionIndex index) {
-        if (wantedEverywhere >= 0 && index.withFewerPeers(wantedEverywhere) == 0) {
-            absent.add(Condition.MISS_PEER);
-        }
-        if (index.empty() == 0) {
-            absent.add(Condition.EMPTY_REGION);
-        }
-        if (index.withDownPeers() == 0) {
-            absent.add(Condition.DOWN_PEER);
-        }
-        if (index.withPendingPeers() == 0) {
-            absent.add(Condition.PENDING_PEER);
-        }
+        version = cluster.regions().traitsVersion(List.of(rules, settings, sizes, removing));
     }
 
     public static RegionStateCounts of(Cluster cluster) {
@@ -132,22 +102,52 @@ public final class RegionStateCounts {
      */
     public List<Region> regions(Condition condition) {
         List<Region> found = new ArrayList<>();
-        if (absent.contains(condition)) {
-            return found;
-        }
-        Predicate<Region> matcher = matcher(condition);
         regions.each(
-                region -> {
-                    if (matcher.test(region)) {
-                        found.add(region);
-                    }
-                });
+                new RegionTraits(version, this::conditions), 1 << condition.ordinal(), found::add);
         return found;
+    }
+
+    private int conditions(Region region) {
+        if (!regions.reported(region)) {
+            return 0;
+        }
+        long surplus = region.peerCount();
+        for (Rule rule : rules.of(region)) {
+            surplus -= rule.count();
+        }
+        return bit(Condition.MISS_PEER, surplus < 0)
+                | bit(Condition.EXTRA_PEER, surplus > 0)
+                | bit(Condition.DOWN_PEER, !region.downPeers().isEmpty())
+                | bit(Condition.PENDING_PEER, !region.pendingPeers().isEmpty())
+                | bit(Condition.OFFLINE_PEER, !removing.isEmpty() && region.hasPeerOn(removing))
+                | bit(Condition.LEARNER_PEER, hasLearner(region))
+                | bit(
+                        Condition.WITNESS_LEADER,
+                        region.leader() != null && region.leader().witness())
+                | sizeConditions(region, settings, sizes);
+    }
+
+    /**
+     * Returns a bit for each condition of the region's size. If they change, it must be put again.
+     */
+    public static int sizeConditions(Region region, Settings settings, RegionSizes sizes) {
+        long mib = region.sizeMib();
+        long keys = region.keys();
+        return bit(Condition.EMPTY_REGION, region.isEmpty())
+                | bit(Condition.OVERSIZED_REGION, mib >= sizes.maxMib() || keys >= sizes.maxKeys())
+                | bit(
+                        Condition.UNDERSIZED_REGION,
+                        mib <= settings.count(Setting.MAX_MERGE_REGION_SIZE)
+                                && keys <= RegionSizes.maxMergeKeys(settings));
+    }
+
+    private static int bit(Condition condition, boolean holds) {
+        return holds ? 1 << condition.ordinal() : 0;
     }
 
     /** Returns the test by which {@link #regions} selects. */
     public Predicate<Region> matcher(Condition condition) {
-        return region -> regions.reported(region) && is(condition, region);
+        return region -> (conditions(region) & bit(condition, true)) != 0;
     }
 
     /**
@@ -165,8 +165,11 @@ public final class RegionStateCounts {
 
     /** Computes all counts in one pass over the regions. */
     public Counts counts() {
-        Condition[] conditions = Condition.values();
-        int[] all = new int[conditions.length];
+        Map<Long, Store> isolated = new HashMap<>();
+        stores.stream()
+                .filter(info -> !info.tiflash())
+                .forEach(info -> isolated.put(info.id(), new Store(info)));
+        int[] all = new int[Condition.values().length];
         int[] leaving = new int[all.length];
         int[] isolation = new int[labels.size() + 1];
         regions.each(
@@ -174,14 +177,12 @@ public final class RegionStateCounts {
                     if (!regions.reported(region)) {
                         return;
                     }
-                    int more = is(Condition.OFFLINE_PEER, region) ? 1 : 0;
-                    for (Condition condition : conditions) {
-                        if (is(condition, region)) {
-                            all[condition.ordinal()]++;
-                            leaving[condition.ordinal()] += more;
-                        }
+                    int bits = conditions(region);
+                    for (int i = 0; i < all.length; i++) {
+                        all[i] += bits >> i & 1;
+                        leaving[i] += bits >> i & bits >> Condition.OFFLINE_PEER.ordinal() & 1;
                     }
-                    isolation[Isolation.level(region, stores::get, labels)]++;
+                    isolation[Isolation.level(region, isolated::get, labels)]++;
                 });
         Map<String, Integer> byLabel = new TreeMap<>();
         for (int i = 0; i < isolation.length; i++) {
@@ -198,25 +199,6 @@ public final class RegionStateCounts {
         return named;
     }
 
-    private boolean is(Condition condition, Region region) {
-        long mib = region.sizeMib();
-        long keys = region.keys();
-        return switch (condition) {
-            case MISS_PEER -> region.peerCount() < wantedPeers(region);
-            case EXTRA_PEER -> region.peerCount() > wantedPeers(region);
-            case DOWN_PEER -> !region.downPeers().isEmpty();
-            case PENDING_PEER -> !region.pendingPeers().isEmpty();
-            case OFFLINE_PEER -> !removing.isEmpty() && region.hasPeerOn(removing);
-            case LEARNER_PEER -> hasLearner(region);
-            case EMPTY_REGION -> region.isEmpty();
-            case OVERSIZED_REGION -> mib >= sizes.maxMib() || keys >= sizes.maxKeys();
-            case UNDERSIZED_REGION ->
-                    mib <= settings.count(Setting.MAX_MERGE_REGION_SIZE)
-                            && keys <= RegionSizes.maxMergeKeys(settings);
-            case WITNESS_LEADER -> region.leader() != null && region.leader().witness();
-        };
-    }
-
     private static boolean hasLearner(Region region) {
         for (int peer = 0; peer < region.peerCount(); peer++) {
             if (region.role(peer) == PeerRole.LEARNER) {
@@ -224,13 +206,5 @@ public final class RegionStateCounts {
             }
         }
         return false;
-    }
-
-    private long wantedPeers(Region region) {
-        return wantedEverywhere >= 0 ? wantedEverywhere : peersOf(rules.of(region));
-    }
-
-    private static long peersOf(List<Rule> rules) {
-        return rules.stream().mapToInt(Rule::count).sum();
     }
 }

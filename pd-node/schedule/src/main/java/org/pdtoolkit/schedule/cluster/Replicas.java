@@ -10,7 +10,6 @@ import org.pdtoolkit.schedule.rule.LayoutJudge;
 import org.pdtoolkit.schedule.rule.LayoutJudge.Standing;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
-import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment;
@@ -24,11 +23,7 @@ public final class Replicas {
      * as present.
      */
     public static boolean fullyReplicated(Cluster cluster, Region region) {
-        if (cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)) {
-            return fit(cluster, region).satisfied();
-        }
-        return region.peers().stream().noneMatch(Peer::isLearner)
-                && region.peers().size() == cluster.settings().count(Setting.MAX_REPLICAS);
+        return fit(cluster, region).satisfied();
     }
 
     /**
@@ -115,14 +110,9 @@ public final class Replicas {
                         .count();
     }
 
-    /**
-     * Returns the region's placement rules. If they are disabled, a single rule is derived from the
-     * replication settings.
-     */
+    /** Returns the region's {@linkplain Cluster#effectiveRules effective rules}. */
     public static List<Rule> rules(Cluster cluster, Region region) {
-        return cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
-                ? cluster.rules().of(region)
-                : List.of(RuleSet.defaultRule(cluster.settings()));
+        return cluster.effectiveRules().of(region);
     }
 
     /** Returns the judge of the region's layouts. It knows the health of the peers. */

@@ -1,7 +1,6 @@
 package org.pdtoolkit.schedule.cluster;
 
 import java.util.Map;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.rule.RuleSet;
@@ -42,9 +41,7 @@ final class StoreShare {
                             cluster, cluster.stores().all().stream().filter(Store::up).toList());
             weighedAt = cluster.now();
         }
-        if (!cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)) {
-            return weights.withoutRules().replicas(store) * cluster.regions().sizeMib();
-        }
+
         double share = 0;
         for (Map.Entry<Rule, Double> kind : demandMib().entrySet()) {
             if (kind.getKey().allows(store)) {
@@ -55,7 +52,7 @@ final class StoreShare {
     }
 
     private Map<Rule, Double> demandMib() {
-        RuleSet rules = cluster.rules();
+        RuleSet rules = cluster.effectiveRules();
         if (!rules.splits(KeySpan.ALL)) {
             return RuleDemand.of(rules, KeySpan.ALL, all -> cluster.regions().sizeMib());
         }

@@ -5,8 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.pdtoolkit.schedule.option.Setting;
-import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.rule.Isolation;
 import org.pdtoolkit.schedule.rule.Rule;
 import org.pdtoolkit.schedule.store.Store;
@@ -54,7 +52,6 @@ final class StoreWeights {
         private final Cluster cluster;
         private final List<Store> stores;
         private final Map<Rule, StoreWeights> known = new HashMap<>();
-        private StoreWeights withoutRules;
 
         ByRule(Cluster cluster, List<Store> stores) {
             this.cluster = cluster;
@@ -70,27 +67,6 @@ final class StoreWeights {
                                     kind.locationLabels(),
                                     kind.count()));
         }
-
-        /**
-         * Returns the weights under the replication settings, used when placement rules are
-         * disabled.
-         */
-        StoreWeights withoutRules() {
-            if (withoutRules == null) {
-                Settings settings = cluster.settings();
-                withoutRules =
-                        new StoreWeights(
-                                stores,
-                                settings.strings(Setting.LOCATION_LABELS),
-                                (int) settings.count(Setting.MAX_REPLICAS));
-            }
-            return withoutRules;
-        }
-    }
-
-    /** Returns the number of stores. */
-    int size() {
-        return stores.size();
     }
 
     /** Returns the fraction of the rule's replicas that belongs on the store. */

@@ -14,7 +14,6 @@ import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.operator.AddLearner;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.Step;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.replication.SiteLayout;
@@ -22,7 +21,6 @@ import org.pdtoolkit.schedule.replication.SiteReplication;
 import org.pdtoolkit.schedule.rule.LabelConstraint;
 import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.rule.Rule;
-import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
 
 /**
@@ -50,25 +48,15 @@ public final class ClusterChange {
             }
         }
         rulesChanged =
-                ruled(before) != ruled(after)
-                        || !rules(before).equals(rules(after))
-                        || (ruled(after)
+                before.rulesEnabled() != after.rulesEnabled()
+                        || !before.effectiveRules().all().equals(after.effectiveRules().all())
+                        || (after.rulesEnabled()
                                 && !before.rules().groups().equals(after.rules().groups()));
     }
 
     /** Returns whether the change can make the checkers place a peer differently. */
     public boolean affectsPlacement() {
         return rulesChanged || !changedStores.isEmpty();
-    }
-
-    static boolean ruled(Cluster cluster) {
-        return cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
-    }
-
-    private static List<Rule> rules(Cluster cluster) {
-        return ruled(cluster)
-                ? cluster.rules().all()
-                : List.of(RuleSet.defaultRule(cluster.settings()));
     }
 
     /** Returns whether the region may fit its rules differently after the change. */
@@ -149,7 +137,7 @@ public final class ClusterChange {
         return SiteLayout.problems(
                 cluster.replication(),
                 cluster.stores().all().stream().map(Store::info).toList(),
-                rules(cluster));
+                cluster.effectiveRules().all());
     }
 
     /** Returns warnings about location labels that stores lack only after the change. */
@@ -186,7 +174,7 @@ public final class ClusterChange {
     private static Map<String, Set<Long>> unlabelled(Cluster cluster) {
         record Use(List<LabelConstraint> constraints, String label) {}
         Set<Use> uses = new LinkedHashSet<>();
-        for (Rule rule : rules(cluster)) {
+        for (Rule rule : cluster.effectiveRules().all()) {
             rule.locationLabels().forEach(label -> uses.add(new Use(rule.constraints(), label)));
         }
         Map<String, Set<Long>> lacking = new HashMap<>();

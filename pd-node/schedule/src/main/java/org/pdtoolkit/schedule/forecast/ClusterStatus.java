@@ -7,7 +7,6 @@ import java.util.Map;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.checker.Checker;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.option.Settings;
 import org.pdtoolkit.schedule.region.StoreRegions;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
@@ -96,7 +95,7 @@ public record ClusterStatus(Map<Long, StoreStatus> stores, List<String> halts, b
         if (cluster.failures().blocksScheduling()) {
             halts.add("an invalid record stops scheduling; correct it as 'pdctl doctor' says");
         }
-        Checker checker = repairer(cluster);
+        Checker checker = Checker.repairer(cluster);
         if (state.patrol().check().isPaused(checker)) {
             halts.add(paused(checker));
         }
@@ -106,13 +105,6 @@ public record ClusterStatus(Map<Long, StoreStatus> stores, List<String> halts, b
                 halts,
                 state.schedulers().names().contains(balancer)
                         && !state.schedulers().paused().containsKey(balancer));
-    }
-
-    /** Returns the checker that adds and replaces peers under the cluster's settings. */
-    public static Checker repairer(Cluster cluster) {
-        return cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
-                ? Checker.RULE
-                : Checker.REPLICA;
     }
 
     /** Returns the entry of {@link #halts} for a paused checker. */

@@ -128,7 +128,7 @@ final class Obstacles {
     }
 
     private boolean matches(Rule rule, Store store) {
-        return store.up() && (!ClusterChange.ruled(cluster) || rule.allows(store));
+        return store.up() && rule.allows(store);
     }
 
     private Cause rejection(Rule rule, Store store, List<Store> staying) {
@@ -255,7 +255,7 @@ final class Obstacles {
     }
 
     private String noOperator(Set<Long> unreachable) {
-        if (!ClusterChange.ruled(cluster)) {
+        if (!cluster.rulesEnabled()) {
             for (Setting setting :
                     List.of(
                             Setting.ENABLE_REPLACE_OFFLINE_REPLICA,
@@ -275,8 +275,6 @@ final class Obstacles {
     }
 
     private String policy(Rule rule) {
-        return ClusterChange.ruled(cluster)
-                ? "rule " + rule.groupId() + "/" + rule.id()
-                : "max-replicas";
+        return cluster.rulesEnabled() ? "rule " + rule.groupId() + "/" + rule.id() : "max-replicas";
     }
 }

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import org.pdtoolkit.schedule.checker.CheckerController;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.cluster.Moves;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
@@ -228,7 +229,7 @@ final class RepairRun {
                     && region.peerOn(store.id()) == null
                     && !StoreFilter.lowSpace(cluster, store)
                     && StoreFilter.specialTarget(store) == null
-                    && fit.canReplace(source.id(), store)
+                    && Moves.allowPeer(cluster, fit, source.id(), store)
                     && StoreScores.region(cluster, store, mib) < lowest) {
                 lowest = StoreScores.region(cluster, store, mib);
                 target = store;

@@ -24,6 +24,8 @@ public enum CancelReason {
     UNSAFE("unsafe"),
     /** The operator's final layout is further from the placement rules than the present one. */
     BREAKS_RULES("breaks placement rules"),
+    /** The region needs a repair, which is more urgent. */
+    REPAIR_FIRST("gave way to a repair"),
     /** The same operator has just failed on the region, or no peer id is available yet. */
     RETRY_LATER("retry later");
 

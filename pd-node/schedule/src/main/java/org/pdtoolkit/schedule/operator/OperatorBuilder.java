@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.PeerRole;
 import org.pdtoolkit.schedule.region.Region;
@@ -64,8 +64,8 @@ public final class OperatorBuilder {
 
     /** Like {@link #of}, but allows the joint state. Use this only for leader transfers. */
     static OperatorBuilder allowingJointState(Cluster cluster, Region region, String description) {
-        List<Rule> rules = rulesOf(cluster, region);
-        if (rules.isEmpty() && cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)) {
+        List<Rule> rules = Replicas.rules(cluster, region);
+        if (rules.isEmpty()) {
             throw new OperatorRefused("cannot build operator for region match no placement rule");
         }
         return withRules(cluster, region, description, rules);
@@ -73,12 +73,7 @@ public final class OperatorBuilder {
 
     /** Like {@link #allowingJointState}, but also allows a region that matches no rule. */
     static OperatorBuilder ofAnyRegion(Cluster cluster, Region region, String description) {
-        return withRules(cluster, region, description, rulesOf(cluster, region));
-    }
-
-    private static List<Rule> rulesOf(Cluster cluster, Region region) {
-        boolean ruled = cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES);
-        return ruled ? cluster.rules().of(region) : List.of();
+        return withRules(cluster, region, description, Replicas.rules(cluster, region));
     }
 
     /** Creates a builder that ignores placement rules. */

@@ -15,11 +15,11 @@ import org.pdtoolkit.schedule.store.Store;
  * Keeps running operators from giving a leader or a peer to a store whose state has changed since
  * PD chose it. An operator waits while the state is temporary, and is canceled otherwise.
  */
-final class TargetCheck {
+public final class TargetCheck {
     private TargetCheck() {}
 
     /** Returns whether PD, and not an administrator, has chosen the operator's stores. */
-    static boolean chosenByPd(Operator operator) {
+    public static boolean chosenByPd(Operator operator) {
         return !operator.kinds().contains(OperatorKind.ADMIN)
                 || operator.description().equals(OperatorFactory.SCATTER_REGION);
     }

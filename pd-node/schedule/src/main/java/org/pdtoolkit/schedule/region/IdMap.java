@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.region;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A map from id to region, implemented as a hash array mapped trie with six bits per level.
@@ -44,6 +45,9 @@ public final class IdMap {
 
         /** The occupied slots of this trie node. Each element is a region or a child node. */
         private Object[] slots = NOTHING;
+
+        /** The version of a {@link RegionTraits} above the union of its bits for this subtree. */
+        private volatile long summary;
 
         Node(Object owner) {
             this.owner = owner;
@@ -256,6 +260,34 @@ public final class IdMap {
                 found.add((Region) slot);
             }
         }
+    }
+
+    /**
+     * Visits the regions that have one of the wanted traits. Only for a copy that is never changed:
+     * its nodes cache their traits, so that a later search skips the subtrees that it shares.
+     */
+    void each(RegionTraits traits, int wanted, Consumer<Region> action) {
+        each(root, traits, wanted, action);
+    }
+
+    private static int each(Node node, RegionTraits traits, int wanted, Consumer<Region> action) {
+        long summary = node.summary;
+        if (summary >>> Integer.SIZE == traits.version() && (summary & wanted) == 0) {
+            return (int) summary;
+        }
+        int all = 0;
+        for (Object slot : node.slots) {
+            int bits =
+                    slot instanceof Node child
+                            ? each(child, traits, wanted, action)
+                            : traits.bits().applyAsInt((Region) slot);
+            if (slot instanceof Region region && (bits & wanted) != 0) {
+                action.accept(region);
+            }
+            all |= bits;
+        }
+        node.summary = (long) traits.version() << Integer.SIZE | all;
+        return all;
     }
 
     private static boolean isBefore(Region one, Region other) {

@@ -1,7 +1,6 @@
 package org.pdtoolkit.schedule.region;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,13 +28,8 @@ public final class RegionIndex extends Regions {
     private final Map<Long, StoreRegions> byStore = new HashMap<>();
     private long sizeMib;
     private int reported;
-    private int empty;
-    private int withDownPeers;
-    private int withPendingPeers;
-
-    /** The number of regions by their number of peers. The last element counts all larger ones. */
-    private final int[] byPeerCount = new int[RegionValidator.PEERS_MAX + 2];
-
+    private Object traitsInputs;
+    private int traitsVersion;
     private boolean bucketsChanged;
 
     /**
@@ -426,10 +420,6 @@ public final class RegionIndex extends Regions {
     private void count(Region region, int sign) {
         sizeMib += sign * region.sizeMib();
         reported += reported(region) ? sign : 0;
-        empty += region.isEmpty() ? sign : 0;
-        withDownPeers += region.downPeers().isEmpty() ? 0 : sign;
-        withPendingPeers += region.pendingPeers().isEmpty() ? 0 : sign;
-        byPeerCount[Math.min(region.peerCount(), byPeerCount.length - 1)] += sign;
     }
 
     private void raiseHighestId(Region region) {
@@ -443,24 +433,11 @@ public final class RegionIndex extends Regions {
         highestId = Long.compareUnsigned(id, highestId) > 0 ? id : highestId;
     }
 
-    /** Returns the number of regions that are {@linkplain Region#isEmpty empty}. */
-    public int empty() {
-        return empty;
-    }
-
-    /** Returns the number of regions with a down peer. */
-    public int withDownPeers() {
-        return withDownPeers;
-    }
-
-    /** Returns the number of regions with a pending peer. */
-    public int withPendingPeers() {
-        return withPendingPeers;
-    }
-
-    /** Returns the number of regions with fewer than {@code peers} peers. */
-    public int withFewerPeers(long peers) {
-        return Arrays.stream(byPeerCount).limit(peers).sum();
+    /** Returns a number that changes when the inputs of a {@link RegionTraits} or the leader do. */
+    public int traitsVersion(Object inputs) {
+        traitsVersion += inputs.equals(traitsInputs) ? 0 : 1;
+        traitsInputs = inputs;
+        return traitsVersion;
     }
 
     /** Returns the ids of the stores that hold a peer of a cached region. */
@@ -516,6 +493,7 @@ public final class RegionIndex extends Regions {
      */
     public void startLeadership() {
         leadership++;
+        traitsInputs = null;
         reported = 0;
         byStore.values().forEach(StoreRegions::resetReported);
     }

@@ -87,6 +87,13 @@ public interface RegionReader {
     /** Visits all regions, in an order that depends only on their ids. */
     void each(Consumer<Region> action);
 
+    /**
+     * Like {@link #each}, for the regions with one of the wanted traits; only on a snapshot. It
+     * takes time for those, and for the regions that were put since the last call with the same
+     * version.
+     */
+    void each(RegionTraits traits, int wanted, Consumer<Region> action);
+
     /** Returns the top regions by {@code measure}; see {@link RegionRanking}. */
     default List<Region> largest(ToLongFunction<Region> measure, int limit) {
         RegionRanking ranking = new RegionRanking(measure, limit);

@@ -193,6 +193,11 @@ class Regions implements RegionReader {
     }
 
     @Override
+    public void each(RegionTraits traits, int wanted, Consumer<Region> action) {
+        byId.each(traits, wanted, action);
+    }
+
+    @Override
     public void each(Consumer<Region> action) {
         for (List<Region> page = byId.page(null, LOOKUP_BATCH);
                 !page.isEmpty();

@@ -78,6 +78,19 @@ public final class Isolation {
         return score;
     }
 
+    /** Returns the change of {@link #among} when one of the stores is replaced. */
+    public static double gain(
+            List<Store> stores, long without, Store instead, List<String> labels) {
+        double gain = 0;
+        for (Store store : stores) {
+            gain +=
+                    store.id() == without
+                            ? -towards(store, stores, labels)
+                            : between(store, instead, labels);
+        }
+        return gain;
+    }
+
     /** Returns the sum of the scores of all pairs of stores. */
     public static double among(List<Store> stores, List<String> locationLabels) {
         double score = 0;

@@ -35,6 +35,9 @@ public record LabelConstraint(String key, Op op, List<String> values) {
         }
     }
 
+    /** Matches every store, whatever its exclusive labels. No user's rule can have it. */
+    static final LabelConstraint ANY = new LabelConstraint("", Op.NOT_EXISTS, List.of());
+
     public LabelConstraint {
         values = List.copyOf(values);
     }
@@ -73,13 +76,13 @@ public record LabelConstraint(String key, Op op, List<String> values) {
     }
 
     /** Returns whether a store with this label matches only the rules that name it. */
-    public static boolean exclusive(String label) {
+    private static boolean exclusive(String label) {
         return label.startsWith("$") || label.equals("engine") || label.equals("exclusive");
     }
 
     private static boolean named(String label, List<LabelConstraint> constraints) {
         for (LabelConstraint constraint : constraints) {
-            if (constraint.key.equals(label)) {
+            if (constraint == ANY || constraint.key.equals(label)) {
                 return true;
             }
         }

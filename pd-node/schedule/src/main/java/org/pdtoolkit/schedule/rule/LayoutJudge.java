@@ -95,6 +95,18 @@ public record LayoutJudge(StoreTable stores, List<Rule> rules, Function<Peer, St
         return true;
     }
 
+    /** Returns a value that is equal for two stores if every matching treats them alike. */
+    public List<?> kindOf(Store store) {
+        List<Object> kind = new ArrayList<>(rules.size());
+        for (Rule rule : rules) {
+            kind.add(
+                    rule.allows(store) && rule.isolates()
+                            ? Isolation.location(rule, store)
+                            : rule.allows(store));
+        }
+        return kind;
+    }
+
     public Verdict judge(Region region) {
         return judge(region.peers(), region.hasLeader() ? region.leaderStoreId() : 0);
     }

@@ -59,25 +59,6 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
             return rule.count() - isolated().size() + otherRole.size();
         }
 
-        /** Returns whether the rule allows a store in place of one of its own. */
-        private boolean takes(Store store, long instead) {
-            return rule.allows(store) && !crowds(store, instead);
-        }
-
-        /** Returns whether the replacement would leave fewer locations at the isolation level. */
-        private boolean crowds(Store store, long instead) {
-            if (!rule.isolates()) {
-                return false;
-            }
-            List<Store> others = stores.stream().filter(other -> other.id() != instead).toList();
-            return Isolation.shared(rule, store, others)
-                    && stores.stream()
-                            .noneMatch(
-                                    old ->
-                                            old.id() == instead
-                                                    && Isolation.shared(rule, old, others));
-        }
-
         private boolean usesEngineOf(Store store) {
             return stores.stream().anyMatch(own -> own.info().tiflash() == store.info().tiflash());
         }
@@ -192,44 +173,6 @@ public record RegionFit(List<RuleFit> rules, List<Peer> orphans, int knownStores
             }
         }
         return null;
-    }
-
-    /**
-     * Returns whether store {@code to} can replace the region's peer on {@code fromStore} within
-     * the rules and without reducing isolation. The peer either moves to {@code to}, or swaps roles
-     * with the peer that is already there.
-     */
-    public boolean canReplace(long fromStore, Store to) {
-        RuleFit source = on(fromStore);
-        if (to == null || source == null) {
-            return false;
-        }
-        RuleFit target = on(to.id());
-        if (target != null && (target == source || target.rule().role() == source.rule().role())) {
-            return true;
-        }
-        if (target != null
-                && source.stores.stream()
-                        .noneMatch(from -> from.id() == fromStore && target.takes(from, to.id()))) {
-            return false;
-        }
-        return source.takes(to, fromStore)
-                && keepsApart(source.stores, source.rule, fromStore, to)
-                && (target != null
-                        || rules.size() == 1
-                        || keepsApart(neighbours(source), source.rule, fromStore, to));
-    }
-
-    private static boolean keepsApart(List<Store> stores, Rule rule, long without, Store instead) {
-        double gain = 0;
-        for (Store store : stores) {
-            if (store.id() == without) {
-                gain -= Isolation.towards(store, stores, rule.locationLabels());
-            } else {
-                gain += Isolation.between(store, instead, rule.locationLabels());
-            }
-        }
-        return gain >= 0;
     }
 
     /**

@@ -114,6 +114,12 @@ public final class RuleSet {
         return EMPTY.with(Map.of(DEFAULT_RULE, defaultRule(settings)), Map.of());
     }
 
+    /** Returns the one rule that applies while placement rules are disabled. */
+    public static RuleSet disabled(Settings settings) {
+        Rule rule = defaultRule(settings).withConstraints(LabelConstraint.ANY);
+        return EMPTY.with(Map.of(DEFAULT_RULE, rule), Map.of());
+    }
+
     /** Returns the default rule for the given replication settings. */
     public static Rule defaultRule(Settings settings) {
         return Rule.of(DEFAULT_RULE.groupId(), DEFAULT_RULE.id(), Rule.Role.VOTER, 1)

@@ -107,7 +107,8 @@ final class BalanceWitness implements Scheduler {
             Reason reason = StoreFilter.check(cluster, target, Role.REGION_TARGET, Priority.MEDIUM);
             if (reason == null && !improvesBalance(source, target)) {
                 reason = Reason.STORE_SCORE_DISALLOWED;
-            } else if (reason == null && !fit.canReplace(source.id(), target)) {
+            } else if (reason == null
+                    && !(allows(fit, source, target) && allows(fit, target, source))) {
                 reason = Reason.STORE_NOT_MATCH_RULE;
             }
             if (reason != null) {
@@ -126,6 +127,10 @@ final class BalanceWitness implements Scheduler {
             }
         }
         return List.of();
+    }
+
+    private static boolean allows(RegionFit fit, Store from, Store to) {
+        return fit.on(from.id()) != null && fit.on(from.id()).rule().allows(to);
     }
 
     private boolean improvesBalance(Store source, Store target) {

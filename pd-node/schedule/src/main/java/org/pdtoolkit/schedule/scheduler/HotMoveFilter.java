@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.scheduler;
 import java.util.HashMap;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Moves;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
@@ -150,8 +151,11 @@ final class HotMoveFilter {
                 return reason;
             }
         }
-        return known(peer).fit().canReplace(peer.storeId(), to)
-                ? null
-                : Reason.STORE_NOT_MATCH_RULE;
+        Known source = known(peer);
+        boolean allowed =
+                there == null
+                        ? Moves.allowPeer(cluster, source.fit(), peer.storeId(), to)
+                        : Moves.allowLeader(cluster, source.region(), to);
+        return allowed ? null : Reason.STORE_NOT_MATCH_RULE;
     }
 }

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.cluster.Moves;
 import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
 import org.pdtoolkit.schedule.operator.Operator;
@@ -25,7 +25,6 @@ import org.pdtoolkit.schedule.operator.OperatorRefused;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
-import org.pdtoolkit.schedule.rule.RegionFit;
 import org.pdtoolkit.schedule.store.Priority;
 import org.pdtoolkit.schedule.store.Store;
 
@@ -219,9 +218,9 @@ final class LeaderBalancer {
                                     Comparator.comparingDouble(balance::score)
                                             .thenComparing(NEWEST))
                             .toList();
-            RegionFit fit = followers.isEmpty() ? null : Replicas.fit(cluster, region);
+
             for (Store target : followers) {
-                if (tryTransfer(region, fit, source, target)) {
+                if (tryTransfer(region, source, target)) {
                     return true;
                 }
             }
@@ -234,11 +233,10 @@ final class LeaderBalancer {
                 return false;
             }
             Store source = cluster.stores().get(region.leader().storeId());
-            return mayLead(region.peerOn(target.id()))
-                    && tryTransfer(region, Replicas.fit(cluster, region), source, target);
+            return mayLead(region.peerOn(target.id())) && tryTransfer(region, source, target);
         }
 
-        private boolean tryTransfer(Region region, RegionFit fit, Store source, Store target) {
+        private boolean tryTransfer(Region region, Store source, Store target) {
             double sourceScore = balance.sourceScore(source);
             double targetScore = balance.targetScore(target);
             Reason reason = null;
@@ -246,7 +244,7 @@ final class LeaderBalancer {
                     sourceScore > targetScore && balance.improvesBalance(region, source, target);
             if (!better && !source.removing()) {
                 reason = Reason.STORE_SCORE_DISALLOWED;
-            } else if (!fit.canReplace(source.id(), target)) {
+            } else if (!Moves.allowLeader(cluster, region, target)) {
                 reason = Reason.STORE_NOT_MATCH_RULE;
             }
             if (reason != null) {

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Moves;
 import org.pdtoolkit.schedule.cluster.PeerShare;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
@@ -179,7 +180,7 @@ final class RangeBalancer {
             }
             boolean there = leaders && region.peerOn(target.id()) != null;
             if (there
-                    ? mayLead(region, fit, source, target)
+                    ? mayLead(region, target)
                     : regions.canMoveTo(region, fit, source, target, Priority.MEDIUM, skips)) {
                 try {
                     Operator operator = createOperator(region, source, target, there).withinRules();
@@ -209,9 +210,9 @@ final class RangeBalancer {
                 && from - to >= Math.floor(expected.get(source.id()) - expected.get(target.id()));
     }
 
-    private boolean mayLead(Region region, RegionFit fit, Store source, Store target) {
+    private boolean mayLead(Region region, Store target) {
         Reason reason = StoreFilter.check(cluster, target, Role.LEADER_TARGET, Priority.MEDIUM);
-        if (reason == null && !fit.canReplace(source.id(), target)) {
+        if (reason == null && !Moves.allowLeader(cluster, region, target)) {
             reason = Reason.STORE_NOT_MATCH_RULE;
         }
         if (reason != null) {

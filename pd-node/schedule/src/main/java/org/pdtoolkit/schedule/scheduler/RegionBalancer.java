@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.cluster.Moves;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
@@ -217,7 +218,7 @@ final class RegionBalancer {
                 } else if (sourceScore <= targetScore
                         || !balance.improvesBalance(region, source, target)) {
                     reason = Reason.STORE_SCORE_DISALLOWED;
-                } else if (!fit.canReplace(source.id(), target)) {
+                } else if (!Moves.allowPeer(cluster, fit, source.id(), target)) {
                     reason = Reason.STORE_NOT_MATCH_RULE;
                 }
                 if (reason != null) {

@@ -8,13 +8,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Moves;
 import org.pdtoolkit.schedule.cluster.Reason;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorController;
-import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.region.StoreRegions.Part;
@@ -105,7 +105,7 @@ final class RegionPicker {
         reason = reason == null ? StoreFilter.specialTarget(target) : reason;
         if (reason == null && region.peerOn(target.id()) != null) {
             reason = Reason.STORE_ALREADY_HAS_PEER;
-        } else if (reason == null && !fit.canReplace(source.id(), target)) {
+        } else if (reason == null && !Moves.allowPeer(cluster, fit, source.id(), target)) {
             reason = Reason.STORE_NOT_MATCH_RULE;
         }
         if (reason != null) {
@@ -158,9 +158,7 @@ final class RegionPicker {
         if (Replicas.fullyReplicated(cluster, region)) {
             return null;
         }
-        return cluster.settings().enabled(Setting.ENABLE_PLACEMENT_RULES)
-                ? Reason.REGION_NOT_MATCH_RULE
-                : Reason.REGION_NOT_REPLICATED;
+        return cluster.rulesEnabled() ? Reason.REGION_NOT_MATCH_RULE : Reason.REGION_NOT_REPLICATED;
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Moves;
 import org.pdtoolkit.schedule.cluster.Replicas;
 import org.pdtoolkit.schedule.cluster.StoreFilter;
 import org.pdtoolkit.schedule.cluster.StoreFilter.Role;
@@ -280,6 +281,17 @@ public final class RegionScatterer {
             }
         }
 
+        /**
+         * A store that has a peer may keep it in place of {@code from}, if the role is the same.
+         */
+        private boolean mayTake(Store from, Store to) {
+            RegionFit.RuleFit source = fit.on(from.id());
+            RegionFit.RuleFit target = fit.on(to.id());
+            return source == null || target == null
+                    ? Moves.allowPeer(cluster, fit, from.id(), to)
+                    : source.rule().role() == target.rule().role();
+        }
+
         private long best(Store from) {
             List<Store> sameEngine =
                     cluster.stores().all().stream()
@@ -293,7 +305,7 @@ public final class RegionScatterer {
                     .filter(store -> counts.peers(store.id()) < here - (onlyIfEvener ? 1 : 0))
                     .filter(store -> !closed.contains(store.id()))
                     .filter(this::isTarget)
-                    .filter(store -> fit.canReplace(from.id(), store))
+                    .filter(store -> mayTake(from, store))
                     .min(
                             Comparator.comparingInt((Store store) -> counts.peers(store.id()))
                                     .thenComparingInt(

@@ -2,6 +2,7 @@ package org.pdtoolkit.schedule.checker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
@@ -67,7 +68,7 @@ class RuleFitCacheTest {
             case "setting" -> scenario.with(Setting.MAX_STORE_DOWN_TIME, 1L);
             case "new store" -> scenario.store("5");
             case "labels" -> scenario.store("4z1");
-            default -> scenario.store("4/removing");
+            default -> scenario.store("3/removing").store("4/removing");
         }
         assertEquals(1, fits(5), what);
     }
@@ -83,10 +84,11 @@ class RuleFitCacheTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1*,2", "1*,2,3,4p", "1*,2d,3", "1*,2,3p"})
-    void aRegionInTroubleIsAlwaysFitted(String peers) {
+    @ValueSource(strings = {"1*,2,3,4p", "1*,2d,3", "1*,2,3p"})
+    void aRegionInTroubleIsFittedAgain(String peers) {
+        assertEquals(1, fits(3));
         region = Fixture.region(1, "", "m", peers);
-        assertEquals(3, fits(3));
+        assertNotEquals(0, fits(3));
     }
 
     /**
@@ -102,12 +104,12 @@ class RuleFitCacheTest {
     }
 
     @Test
-    void regionOnDisconnectedStoreIsAlwaysFitted() {
+    void aRegionIsFittedWhenItsStoreLeavesOrReturns() {
         assertEquals(1, fits(5));
         scenario.store("2/away");
-        assertEquals(3, fits(3));
+        assertEquals(1, fits(3));
         scenario.store("2");
-        assertEquals(0, fits(3));
+        assertEquals(1, fits(3));
     }
 
     @Test

@@ -208,7 +208,7 @@ class ForecastTest {
     }
 
     @Test
-    void aRemovalThatWouldCostTheQuorumWaitsUntilTheSilentStoreIsDown() {
+    void aSurplusPeerIsTakenFromTheSilentStoreAtOnce() {
         set(cluster, Setting.ENABLE_PLACEMENT_RULES, false);
         disk(3, 100, 99, 30_000);
         disk(2, 30);
@@ -216,7 +216,8 @@ class ForecastTest {
         Outcome.Plan plan = forecast(target -> set(target, Setting.MAX_REPLICAS, 2L)).plan();
 
         assertEquals(Verdict.FINISHES, plan.verdict());
-        assertTrue(plan.seconds() >= 1_770, plan.toString());
+        assertTrue(plan.limitedBy().contains("remove-peer limit of store 3"), plan.toString());
+        assertEquals(120, plan.seconds());
     }
 
     @Test

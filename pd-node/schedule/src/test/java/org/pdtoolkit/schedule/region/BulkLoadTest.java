@@ -169,8 +169,7 @@ class BulkLoadTest {
     private static List<String> describeStores(RegionIndex index) {
         List<String> lines = new ArrayList<>();
         lines.add(index.sizeMib() + " " + index.reported() + index.storeIds().sorted().toList());
-        lines.add(index.withPendingPeers() + " " + index.withFewerPeers(3));
-        lines.add(index.empty() + " " + index.snapshot().highestId());
+        lines.add(String.valueOf(index.snapshot().highestId()));
         for (long id = 1; id <= STORES; id++) {
             StoreRegions store = index.onStore(id);
             lines.add(

@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,16 +115,24 @@ class RegionIndexPropertyTest {
         }
     }
 
-    private void compareCounts() {
-        List<Region> all = slow.all();
-        assertEquals(
-                all.stream().filter(r -> !r.downPeers().isEmpty()).count(), index.withDownPeers());
-        assertEquals(
-                all.stream().filter(r -> !r.pendingPeers().isEmpty()).count(),
-                index.withPendingPeers());
-        assertEquals(all.stream().filter(r -> r.sizeMib() <= 1).count(), index.empty());
-        assertEquals(0, index.withFewerPeers(3));
-        assertEquals(all.size(), index.withFewerPeers(4));
+    /** Each call finds the summaries that the earlier ones left in the index's shared nodes. */
+    private void compareTraits() {
+        RegionTraits traits =
+                new RegionTraits(
+                        index.traitsVersion("peers"),
+                        region ->
+                                (region.downPeers().isEmpty() ? 0 : 1)
+                                        | (region.pendingPeers().isEmpty() ? 0 : 2));
+        for (int wanted : new int[] {1, 2}) {
+            Set<Long> found = new TreeSet<>();
+            index.snapshot().each(traits, wanted, region -> found.add(region.id()));
+            assertEquals(
+                    slow.all().stream()
+                            .filter(region -> (traits.bits().applyAsInt(region) & wanted) != 0)
+                            .map(Region::id)
+                            .collect(Collectors.toSet()),
+                    found);
+        }
     }
 
     private void compareStores(SplittableRandom chance, int keys) {
@@ -179,7 +189,7 @@ class RegionIndexPropertyTest {
             if (step % 300 == 0) {
                 compare(index, slow, chance, keys);
                 compareStores(chance, keys);
-                compareCounts();
+                compareTraits();
                 snapshots.add(index.snapshot());
                 contents.add(slow.all());
             }

@@ -14,7 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.RuleNotation;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.cluster.Moves;
 import org.pdtoolkit.schedule.region.Peer;
+import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.Store;
 
 class RegionFitTest {
     private final Cluster cluster = LabeledStores.cluster();
@@ -96,7 +99,16 @@ class RegionFitTest {
                     """)
     void aStoreReplacesAPeerOnlyIfItFitsTheRule(
             String id, String peers, String rules, long from, long to, boolean may) {
-        assertEquals(may, fit(peers, rules).canReplace(from, cluster.stores().get(to)));
+        RuleChange change = cluster.rules().change().deleteBundles(group -> true);
+        RuleNotation.of(rules).forEach(change::set);
+        cluster.rules(change.build(0));
+        Region region = Fixture.region(1, peers);
+        Store target = cluster.stores().get(to);
+        assertEquals(
+                may,
+                region.peerOn(to) == null
+                        ? Moves.allowPeer(cluster, fit(peers, rules), from, target)
+                        : Moves.allowLeader(cluster, region, target));
     }
 
     @ParameterizedTest(name = "{0} {1}")

@@ -37,7 +37,10 @@ class PlacementBugsTest {
                 164,
                 "balance-region-scheduler",
                 unjudged("balance-region-scheduler"),
-                PlantedBug.patch("rule/RegionFit.java", "&& !crowds(store, instead)", ""));
+                PlantedBug.patch(
+                        "cluster/Moves.java",
+                        "if (!Isolation.shared(",
+                        "if (true || !Isolation.shared("));
     }
 
     @Test

@@ -13,8 +13,7 @@ enum PlantedBug {
      * A real bug that the simulation found: a region was not moved after space became available.
      */
     ROOM_GOES_UNNOTICED(
-            "never converges",
-            patch("checker/RuleFitCache.java", "&& open(store) == place.open", "")),
+            "never converges", patch("checker/RuleFitCache.java", "(open && !old.open)", "false")),
     OLD_REPORTS_COUNT(
             "went back",
             patch("region/RegionIndex.java", "oldTerm || epoch.behind(known.epoch())", "false"),

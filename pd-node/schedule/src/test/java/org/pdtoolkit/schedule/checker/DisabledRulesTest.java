@@ -9,11 +9,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreStats;
 
-class ReplicaCheckerTest {
+class DisabledRulesTest {
     /** The table of test cases. The MAX column is the {@code max-replicas} setting. */
     private static final String CASES =
             """
@@ -24,7 +25,9 @@ class ReplicaCheckerTest {
             R5  | 1 2 3/down 4         | 2   | 1*,3d,4  | remove-extra-down-replica HIGH RP3
             R7  | 1/removing 2 3 4     | 3   | 2*,1p,3  | replace-offline-replica HIGH AL4 PL4 RP1
             R8 | 1/removing 2 | 1 | 1* | replace-offline-replica HIGH AL2 PL2 TL1>2 RP1
-            R9  | 1 2 3/gone 4         | 3   | 1*,2,3   | none
+            R9  | 1 2 3/gone 4         | 3   | 1*,2,3   | make-up-replica HIGH AL4 PL4
+            R5  | 1 2 3/removing       | 2   | 1*,2,3   | remove-extra-offline-replica HIGH RP3
+            R5  | 1 2 3 4              | 3   | 1*,2,3,4L | remove-extra-replica RP4
             R11 | 1/down 2/removing 3 4 | 3 | 1d,2*,3 | replace-down-replica HIGH TL2>3 AL4 PL4 RP1
             R14 | 1 2 3                | 3   | 1*,2,3L  | promote-learner PL3
             R14 | 1 2 3                | 3   | 1*,2,3Lp | none
@@ -69,6 +72,39 @@ class ReplicaCheckerTest {
                         0);
         store.heartbeat(receiving, scenario.cluster.now());
         assertEquals("make-up-replica HIGH AL3 PL3", scenario.nextOperator("1*,2"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    ENABLE_REMOVE_DOWN_REPLICA     | 1 2 3/down 4            | 1*,2,3d | none
+                    ENABLE_REPLACE_OFFLINE_REPLICA | 1 2 3/removing 4        | 1*,2,3  | none
+                    ENABLE_REPLACE_OFFLINE_REPLICA | 1 2 3/down 4            | 1*,2,3d | replace-down-replica
+                    ENABLE_MAKE_UP_REPLICA         | 1 2/removing 3          | 1*,2    | replace-offline-replica
+                    """)
+    void aSwitchStopsOnlyItsOwnRepair(Setting off, String stores, String peers, String done) {
+        assertEquals(
+                done, scenario(stores).with(off, false).nextOperator(peers).replaceAll(" .*", ""));
+    }
+
+    @Test
+    void noLabelExcludesAStore() {
+        Scenario scenario = scenario("1 2");
+        Fixture.store(scenario.cluster, 3, Map.of("exclusive", "yes", "$pool", "a"));
+        assertEquals("make-up-replica HIGH AL3 PL3", scenario.nextOperator("1*,2"));
+        assertEquals("none", scenario.nextOperator("1*,2,3"));
+    }
+
+    @Test
+    void promotionsHaveTheirOwnPauseAndNoLimit() {
+        Scenario scenario = scenario("1 2 3 4").with(Setting.REPLICA_SCHEDULE_LIMIT, 0L);
+        scenario.check().pause(Checker.REPLICA, 1_000);
+        assertEquals("promote-learner PL3", scenario.nextOperator("1*,2,3L"));
+        assertEquals("none", scenario.nextOperator("1*,2,3,4L"));
+        scenario.check().pause(Checker.LEARNER, 1_000);
+        assertEquals("none", scenario.nextOperator("1*,2,3L"));
     }
 
     /** Adding missing replicas and removing extra replicas can each be disabled (case R3). */
