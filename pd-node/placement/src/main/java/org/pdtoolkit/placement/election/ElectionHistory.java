@@ -35,6 +35,7 @@ import org.pdtoolkit.placement.keys.KeyPath;
  */
 public final class ElectionHistory implements EventSink {
     static final int KEPT_MAX = 50;
+    private static final RecordLimit LIMIT = new RecordLimit(KEPT_MAX, KEPT_MAX);
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final char SEPARATOR = '\t';
@@ -206,16 +207,20 @@ public final class ElectionHistory implements EventSink {
             }
             writes.add(Op.Delete.of(keys.leaderTransfer()));
         }
-        int kept = 1;
-        for (int i = records.size() - 1; i >= 0; i--) {
-            Bytes key = records.get(i).key();
-            if (kept >= KEPT_MAX) {
-                writes.add(Op.Delete.of(key));
-            } else if (i == 0 || !key.equals(keys.electionRounds(records.get(i - 1).key()))) {
-                kept++;
+        List<Bytes> elections = new ArrayList<>();
+        for (int i = 0; i < records.size(); i++) {
+            Bytes stored = records.get(i).key();
+            if (i == 0 || !stored.equals(keys.electionRounds(records.get(i - 1).key()))) {
+                elections.add(stored);
             }
         }
         Bytes key = keys.election(revision);
+        elections.remove(key);
+        elections.add(key);
+        for (Bytes old : LIMIT.excess(elections, any -> "")) {
+            writes.add(Op.Delete.of(old));
+            writes.add(Op.Delete.of(keys.electionRounds(old)));
+        }
         writes.add(Op.Put.of(key, encode(told)));
         writes.add(Op.Put.of(keys.electionRounds(key), ElectionRounds.encode(told.voting())));
         kv.txn(List.of(), writes, List.of(), (result, error) -> {});
