@@ -172,6 +172,24 @@ class TimelineTest {
     }
 
     @Test
+    void aReplicatedEventIsShownOnceWithTheMemberThatRecordedIt() {
+        members(pd2.url(), pd1.url());
+        replicatedData(200);
+        String own = event(10, "member", "member pd1 started", 4);
+        String lost =
+                event(20, "member", "member pd3 started", 2)
+                        .replace("{\"time", "{\"member\":\"pd3\",\"time");
+        pd1.on(EVENTS, 200, page("pd1", "", "", lost, own));
+        pd2.on(
+                EVENTS,
+                200,
+                page("pd2", "", "", lost, own.replace("{\"time", "{\"member\":\"pd1\",\"time")));
+
+        assertEquals(
+                List.of("\"pd1\"", "\"pd3\""), lines("events --kind member --jq .member" + HOUR));
+    }
+
+    @Test
     void aTerminalShowsLocalTimesUnderTheDateAndZone() {
         members(pd2.url(), pd1.url());
         histories();

@@ -464,9 +464,34 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** This member became the Local TSO allocator of a datacentre. */
-    record AllocatorElected(String datacentre, long revision, long tookMillis)
+    /**
+     * This member became the Local TSO allocator of a datacentre.
+     *
+     * @param previous the member id of the previous allocator, or 0 if this member saw none
+     * @param remote whether this member belongs to another datacentre
+     * @param leaderlessMillis the time since this member saw the previous allocator's key vanish
+     */
+    record AllocatorElected(
+            String datacentre,
+            long revision,
+            long tookMillis,
+            long previous,
+            Cause cause,
+            boolean remote,
+            long leaderlessMillis)
             implements PlacementEvent {
+        /** Why there was an election. */
+        public enum Cause {
+            /** This member has seen no allocator since its start. */
+            FIRST,
+            /** The previous allocator released its key or lost its lease. */
+            GONE,
+            /** A transfer to this member was requested. */
+            TRANSFER,
+            /** The allocator was transferred back from a member of another datacentre. */
+            RETURN
+        }
+
         @Override
         public Severity severity() {
             return Severity.INFO;

@@ -1,12 +1,16 @@
 package org.pdtoolkit.server;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.cluster.events.AllocatorEvents;
 import org.pdtoolkit.cluster.history.FileHistory;
 import org.pdtoolkit.cluster.history.History;
 import org.pdtoolkit.cluster.history.HistoryEvent;
+import org.pdtoolkit.cluster.history.ReplicatedHistory;
 import org.pdtoolkit.cluster.history.StoredClusterId;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -20,24 +24,44 @@ final class HistoryWiring implements Wiring {
     private static final Logger LOG = LogManager.getLogger(HistoryWiring.class);
 
     private final NodeContext node;
-    private final FileHistory history;
+    private final FileHistory files;
+    private final History history;
+    private final BackgroundPool replication = new BackgroundPool("history-write", 1, 2);
     private final BackgroundPool queries = new BackgroundPool("history-read", 2, 32);
 
     private final Supplier<OutageDetector.State> timestamps;
     private final Thread outages = new Thread(this::watchOutages, "outage-detector");
 
-    HistoryWiring(NodeContext node, Supplier<OutageDetector.State> timestamps) {
-        this.timestamps = timestamps;
+    HistoryWiring(NodeContext node, PlacementWiring placement) {
+        this.timestamps = placement.driver()::timestampState;
         this.node = node;
         NodeConfig config = node.config();
-        history =
+        files =
                 new FileHistory(
                         config.dataDir(),
                         new FileHistory.Limits(
                                 config.historySizeBytes(), config.historyRetentionMillis()),
                         new StoredClusterId(node.runtime().kv()),
                         SystemClock.INSTANCE);
-        HistoryMetrics.register(node.metrics(), history.stats(), config.historySizeBytes());
+        HistoryMetrics.register(node.metrics(), files.stats(), config.historySizeBytes());
+        history =
+                config.historySizeBytes() == 0
+                        ? files
+                        : new ReplicatedHistory(
+                                files,
+                                config.name(),
+                                node.runtime().consensus().memberId(),
+                                placement.store(),
+                                // A task is rejected only after close(), and then dropped.
+                                task -> replication.execute(task, new CompletableFuture<>()),
+                                placement.driver()::clusterId);
+        AllocatorEvents allocators =
+                new AllocatorEvents(
+                        history,
+                        config.name(),
+                        node.runtime()::memberName,
+                        SystemClock.INSTANCE::wallMillis);
+        placement.setEventListener(allocators::onEvent);
     }
 
     History history() {
@@ -59,7 +83,11 @@ final class HistoryWiring implements Wiring {
     @Override
     public void start() {
         record("started");
-        history.start();
+        files.start();
+        if (history instanceof ReplicatedHistory replicated) {
+            node.threads()
+                    .every(Duration.ofMillis(ReplicatedHistory.RETRY_MILLIS), replicated::flush);
+        }
         outages.setDaemon(true);
         outages.start();
     }
@@ -102,7 +130,8 @@ final class HistoryWiring implements Wiring {
     @Override
     public void close() {
         outages.interrupt();
-        history.stop();
+        replication.close();
+        files.stop();
         queries.close();
     }
 }

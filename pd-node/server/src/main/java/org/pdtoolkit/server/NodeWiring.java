@@ -40,7 +40,7 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
             return new NodeWiring(List.of(etcd, certificates), Optional.empty());
         }
         PlacementWiring placement = new PlacementWiring(node);
-        HistoryWiring history = new HistoryWiring(node, placement.driver()::timestampState);
+        HistoryWiring history = new HistoryWiring(node, placement);
         ClusterWiring cluster =
                 new ClusterWiring(node, placement.driver(), placement.store(), history.history());
         RegionWiring regions = new RegionWiring(node, placement, cluster, history);

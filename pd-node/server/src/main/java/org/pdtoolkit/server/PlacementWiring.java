@@ -35,6 +35,7 @@ import org.pdtoolkit.pdapi.http.member.AllocatorEndpoints;
 import org.pdtoolkit.pdapi.http.member.MemberEndpoints;
 import org.pdtoolkit.pdapi.http.member.NamedPriorities;
 import org.pdtoolkit.pdapi.http.member.PeerEndpoints;
+import org.pdtoolkit.placement.EventSink;
 import org.pdtoolkit.placement.PdCluster;
 import org.pdtoolkit.placement.PdKv;
 import org.pdtoolkit.placement.PdLeadership;
@@ -83,6 +84,7 @@ final class PlacementWiring implements Wiring {
     private final PlacementMetrics metrics;
     private final MemberClient memberClient;
     private final TsoCalls timestamps;
+    private volatile EventSink listener = event -> {};
 
     PlacementWiring(NodeContext node) {
         this.node = node;
@@ -288,12 +290,18 @@ final class PlacementWiring implements Wiring {
         }
     }
 
+    /** Sets a listener for the driver's events. Call before {@link #start}. */
+    void setEventListener(EventSink eventListener) {
+        listener = eventListener;
+    }
+
     private void onEvent(PlacementEvent event) {
         if (event instanceof PlacementEvent.TransferStarted) {
             change.expectLeader();
         }
         change.poll();
         metrics.count(event);
+        listener.accept(event);
         String text = event.message();
         if (event.memberId() != 0) {
             text += " name=" + node.runtime().memberName(event.memberId());

@@ -77,6 +77,26 @@ class HistoryDataTest {
         }
     }
 
+    @Test
+    void replicatedEventsOutliveTheFilesAndAreReturnedOnlyOnRequest() throws IOException {
+        Path data = folder.resolve("data");
+        List<Object> first;
+        try (SingleNode node = new SingleNode(data, "file")) {
+            first = awaitStarts(node);
+        }
+        Files.move(data.resolve("history"), folder.resolve("lost"));
+        try (SingleNode node = new SingleNode(data, "file")) {
+            assertEquals(1, awaitStarts(node).size());
+            List<?> events = list(node.get(EVENTS + "&replicated=true"), "events");
+            assertEquals(first.get(0), at(events.get(0), "time"));
+            assertEquals(
+                    2,
+                    events.stream()
+                            .filter(e -> at(e, "text").equals("member pd1 started"))
+                            .count());
+        }
+    }
+
     /** Writes more hot peers than fit on one page, so that the response is streamed. */
     private static List<Object> writeReleasedHotRegions(Path data) throws IOException {
         LocalDate day = LocalDate.now(ZoneOffset.UTC).minusDays(1);

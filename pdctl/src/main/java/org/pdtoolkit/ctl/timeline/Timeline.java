@@ -9,8 +9,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
@@ -100,7 +102,9 @@ public final class Timeline {
         for (MemberRead<Pages> read : readMembers(client -> pages(client, filter, limit))) {
             coverage.add(checked(read));
             if (coverage.get(coverage.size() - 1).ok()) {
-                events.addAll(read.value().events());
+                // Every member returns the replicated events.
+                Set<TimelineEvent> known = new HashSet<>(events);
+                read.value().events().stream().filter(e -> !known.contains(e)).forEach(events::add);
             }
         }
         List<Gap> gaps = new ArrayList<>(gaps(filter.period(), coverage));
@@ -172,7 +176,7 @@ public final class Timeline {
         while (true) {
             // One event more than the limit shows that the result is truncated.
             int size = Math.min(limit + 1 - events.size(), PAGE_EVENTS_MAX);
-            String query = filter.query() + "&order=desc&limit=" + size;
+            String query = filter.query() + "&replicated=true&order=desc&limit=" + size;
             String cursor = URLEncoder.encode(after, StandardCharsets.UTF_8);
             Object page = page(client, query + (after.isEmpty() ? "" : "&after=" + cursor));
             for (Object json : Json.list(page, "events")) {
@@ -215,7 +219,7 @@ public final class Timeline {
                                 + " "
                                 + failure
                                 + "; it did not lead in this period, so only its starts"
-                                + " and stops are missing");
+                                + " and stops may be missing");
             }
         }
         for (MemberStates.Member member : states.reachable()) {

@@ -56,7 +56,7 @@ public record TimelineEvent(
                 time, kind, text, member, List.of(), List.of(), List.of(), fields, 0);
     }
 
-    /** Parses an event in a member's response. */
+    /** Parses an event in a member's response. A replicated event names its own member. */
     static TimelineEvent parse(String member, Object json) {
         Map<String, Object> fields = new LinkedHashMap<>();
         if (Json.field(json, "fields") instanceof Map<?, ?> given) {
@@ -66,7 +66,7 @@ public record TimelineEvent(
                 Instant.ofEpochMilli(JsonNumbers.unsigned(json, "time")),
                 Json.text(json, "kind"),
                 Json.text(json, "text"),
-                member,
+                Json.field(json, "member") instanceof String recorder ? recorder : member,
                 Json.list(json, "region_ids").stream().map(String::valueOf).toList(),
                 Json.list(json, "store_ids").stream().map(String::valueOf).toList(),
                 Json.list(json, "ranges").stream().map(TimelineEvent::range).toList(),

@@ -15,7 +15,7 @@ import org.pdtoolkit.schedule.region.Region;
  * Records the events of one PD leader term. An exception in recording is reported to the cluster's
  * failures and never reaches scheduling.
  *
- * <p>Not thread-safe; use only on the "regions" thread. No method blocks.
+ * <p>Not thread-safe; use only on the "regions" thread. No method waits for a write.
  */
 public final class EventRecorder {
     private static final String SOURCE = "events";
@@ -29,6 +29,9 @@ public final class EventRecorder {
     private final ReplicationEvents replication;
     private final QuorumEvents quorums;
     private final StoreEvents stores;
+    private final StoreConditionEvents conditions;
+    private final History history;
+    private boolean resumed;
 
     /** The metadata records at the last check of the stores. */
     private Records checked = Records.NONE;
@@ -47,6 +50,7 @@ public final class EventRecorder {
             LongSupplier wallMillis) {
         this.scheduling = scheduling;
         this.records = records;
+        this.history = history;
         cluster = scheduling.cluster();
         sink = new EventSink(history, log, cluster::now, wallMillis);
         operators = new OperatorEvents(cluster, sink);
@@ -54,6 +58,7 @@ public final class EventRecorder {
         replication = new ReplicationEvents(cluster, sink);
         quorums = new QuorumEvents(cluster, sink);
         stores = new StoreEvents(cluster, sink, quorums::setLostStores);
+        conditions = new StoreConditionEvents(scheduling, sink);
         scheduling.operators().watch(this::onOperatorEvent);
         scheduling.refusedStores().listener(refusal -> contain(() -> stores.onRefused(refusal)));
         scheduling.splitListener(ranges::onSplitApproved);
@@ -93,11 +98,21 @@ public final class EventRecorder {
     }
 
     private void checkStores() {
+        Records before = checked;
         checked = records.get();
-        if (checked != Records.NONE) {
-            stores.check();
-            replication.check();
+        if (checked == Records.NONE) {
+            return;
         }
+        if (!resumed) {
+            resumed = true;
+            OpenIncidents incidents = new OpenIncidents(history.replicated());
+            stores.resume(incidents);
+            conditions.resume(incidents);
+            quorums.resume(incidents);
+        }
+        stores.check();
+        conditions.check(checked != before);
+        replication.check();
     }
 
     /** Handles a processed region heartbeat. Allocates nothing unless there is an event. */

@@ -12,6 +12,7 @@ import org.apache.logging.log4j.Level;
 import org.pdtoolkit.cluster.history.EventKind;
 import org.pdtoolkit.cluster.history.History;
 import org.pdtoolkit.cluster.history.HistoryEvent;
+import org.pdtoolkit.schedule.store.StoreInfo;
 
 /**
  * Passes events to the history and the log, and replaces those beyond their {@link Budget} by
@@ -87,6 +88,37 @@ final class EventSink {
     void record(Level level, String title, HistoryEvent event) {
         history.record(event);
         log.write(level, title, event);
+    }
+
+    /**
+     * Records a change of one store, within the store's budget for that change.
+     *
+     * @param phrase the text that follows "store N"
+     */
+    void recordStore(
+            Level level, StoreInfo store, String change, String phrase, Map<String, String> more) {
+        List<Long> ids = List.of(store.id());
+        String name = EventParts.named("store", ids);
+        String subject = more.getOrDefault("state", change) + " events of " + name;
+        if (!admit(Budget.STORE_CHANGES, subject, 1)) {
+            summarize(EventKind.STORE, subject, ids, 1);
+            return;
+        }
+        Map<String, String> fields = new HashMap<>(more);
+        fields.put("change", change);
+        fields.put("address", store.address());
+        record(
+                level,
+                "store state",
+                new HistoryEvent(
+                        unixMillis(),
+                        EventKind.STORE,
+                        name + " " + phrase,
+                        List.of(),
+                        ids,
+                        List.of(),
+                        fields,
+                        0));
     }
 
     /**

@@ -78,6 +78,20 @@ final class QuorumEvents {
         trustedAt = cluster.now() + CACHE_TRUSTED_MILLIS;
     }
 
+    /** Continues the losses that earlier PD leaders have recorded. */
+    void resume(OpenIncidents incidents) {
+        for (long id : incidents.regionsWithoutQuorum()) {
+            Region region = cluster.regions().get(id);
+            if (region != null) {
+                lost.put(region);
+            }
+        }
+    }
+
+    static boolean isLoss(HistoryEvent event) {
+        return Status.LOST.label.equals(event.fields().get("status"));
+    }
+
     void setLostStores(List<Long> storeIds) {
         flush();
         lostStores = storeIds.stream().mapToLong(Long::longValue).sorted().toArray();

@@ -24,9 +24,17 @@ import org.pdtoolkit.units.GoDuration;
 /**
  * Records the changes of stores, by comparing each store with its state at the previous check. The
  * first check of a term records only new stores, and a store's silence counts from that check at
- * the earliest.
+ * the earliest, unless an earlier PD leader has recorded it.
  */
 final class StoreEvents {
+    /** The change of liveness or of the node state, and the field with the new value. */
+    static final String STATE = "state";
+
+    /** Marks a silence that may have begun before its {@link OpenIncidents#SINCE}. */
+    private static final String AT_LEAST = "at_least";
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
     /** A longer interval between two checks means that this process was stalled. */
     private static final long STALL_MILLIS = 5_000;
 
@@ -46,6 +54,12 @@ final class StoreEvents {
         boolean joinRecorded;
         long firstSeenAt;
         long silentSince;
+
+        /** Whether the store may have been silent before {@link #silentSince}. */
+        boolean atLeast;
+
+        /** Whether the silence is known from an earlier PD leader. */
+        boolean resumed;
 
         /** Whether no quorum can count on the store. */
         boolean lost;
@@ -68,6 +82,32 @@ final class StoreEvents {
         this.cluster = cluster;
         this.sink = sink;
         this.lostStoresListener = lostStoresListener;
+    }
+
+    /** Continues the silences that earlier PD leaders have recorded. Call before any check. */
+    void resume(OpenIncidents incidents) {
+        for (Store store : cluster.stores().all()) {
+            Seen first = add(store);
+            HistoryEvent start = incidents.start(store.id(), STATE);
+            if (start == null) {
+                continue;
+            }
+            // A later heartbeat has reached a leader that did not replicate the end of the silence.
+            long storedHeartbeat = store.info().lastHeartbeatNanos() / NANOS_PER_MILLI;
+            if (storedHeartbeat <= start.timeMillis() || store.hasHeartbeatInTerm()) {
+                boolean down = DOWN.equals(start.fields().get(STATE));
+                first.liveness = down ? DOWN : DISCONNECTED;
+                first.silentSince =
+                        cluster.now() - OpenIncidents.ageMillis(start, sink.unixMillis());
+                first.atLeast = start.fields().containsKey(AT_LEAST);
+                first.resumed = true;
+            }
+        }
+    }
+
+    /** Returns whether a value of the field {@link #STATE} is a node state, such as "Offline". */
+    static boolean isNodeState(String state) {
+        return state != null && !List.of(UP, DISCONNECTED, DOWN).contains(state);
     }
 
     void check() {
@@ -122,6 +162,7 @@ final class StoreEvents {
                 && store.stillDown(cluster.settings(), cluster.now())) {
             first.liveness = DOWN;
             first.silentSince = store.lastHeartbeat();
+            first.resumed = true;
         }
         return first;
     }
@@ -157,7 +198,7 @@ final class StoreEvents {
             String state = name(info.state());
             String previous = name(before.state());
             boolean leaving = info.state().compareTo(NodeState.REMOVING) >= 0;
-            recordState(leaving, last, state, previous, " (was " + previous + ")");
+            recordState(leaving, last, state, previous, " (was " + previous + ")", Map.of());
         }
     }
 
@@ -255,64 +296,58 @@ final class StoreEvents {
 
     private void checkLiveness(Store store, Seen last, long downMillis) {
         long now = cluster.now();
-        if (last.liveness.equals(DOWN) && store.stillDown(cluster.settings(), now)) {
-            return;
-        }
         long silent = Math.min(store.silentMillis(now), now - last.firstSeenAt);
         String liveness =
                 silent > downMillis ? DOWN : silent > Store.DISCONNECTED_MILLIS ? DISCONNECTED : UP;
         String previous = last.liveness;
-        if (liveness.equals(previous) || (now < graceUntil && !liveness.equals(UP))) {
+        // Only a heartbeat ends a silence, although scheduling counts it again from the election.
+        boolean continued = last.resumed && !store.hasHeartbeatInTerm();
+        if (liveness.equals(previous)
+                || (continued && !liveness.equals(DOWN))
+                || (now < graceUntil && !liveness.equals(UP))) {
             return;
         }
         last.liveness = liveness;
         if (liveness.equals(UP)) {
             String gap = GoDuration.formatWholeSeconds(now - last.silentSince);
-            recordState(false, last, UP, previous, " again after " + gap + " without a heartbeat");
+            String detail = (last.atLeast ? "at least " : "") + gap + " without a heartbeat";
+            recordState(false, last, UP, previous, " again after " + detail, Map.of());
             return;
         }
-        last.silentSince = now - silent;
+        if (!continued) {
+            last.silentSince = now - silent;
+            last.atLeast = store.inherited() && !store.hasHeartbeatInTerm();
+        }
+        long millis = now - last.silentSince;
         String start = store.inherited() ? "this PD leader was elected" : "the store joined";
         String detail =
                 ": no heartbeat for "
-                        + GoDuration.formatWholeSeconds(silent)
-                        + (store.hasHeartbeatInTerm() ? "" : ", since " + start);
-        recordState(true, last, liveness, previous, detail);
+                        + (continued && last.atLeast ? "at least " : "")
+                        + GoDuration.formatWholeSeconds(millis)
+                        + (continued || store.hasHeartbeatInTerm() ? "" : ", since " + start);
+        Map<String, String> fields = new HashMap<>();
+        fields.put(OpenIncidents.SINCE, Long.toString(sink.unixMillis() - millis));
+        if (last.atLeast) {
+            fields.put(AT_LEAST, "true");
+        }
+        recordState(true, last, liveness, previous, detail, fields);
     }
 
     private void recordState(
-            boolean warning, Seen store, String state, String previous, String detail) {
-        record(
-                warning ? Level.WARN : Level.INFO,
-                store,
-                "state",
-                "is " + state + detail,
-                Map.of("state", state, "previous", previous));
+            boolean warning,
+            Seen store,
+            String state,
+            String previous,
+            String detail,
+            Map<String, String> more) {
+        Map<String, String> fields = new HashMap<>(more);
+        fields.put(STATE, state);
+        fields.put("previous", previous);
+        record(warning ? Level.WARN : Level.INFO, store, STATE, "is " + state + detail, fields);
     }
 
     private void record(
             Level level, Seen store, String change, String phrase, Map<String, String> more) {
-        List<Long> ids = List.of(store.info.id());
-        String name = EventParts.named("store", ids);
-        String subject = more.getOrDefault("state", change) + " events of " + name;
-        if (!sink.admit(Budget.STORE_CHANGES, subject, 1)) {
-            sink.summarize(EventKind.STORE, subject, ids, 1);
-            return;
-        }
-        Map<String, String> fields = new HashMap<>(more);
-        fields.put("change", change);
-        fields.put("address", store.info.address());
-        sink.record(
-                level,
-                "store state",
-                new HistoryEvent(
-                        sink.unixMillis(),
-                        EventKind.STORE,
-                        name + " " + phrase,
-                        List.of(),
-                        ids,
-                        List.of(),
-                        fields,
-                        0));
+        sink.recordStore(level, store.info, change, phrase, more);
     }
 }

@@ -3,8 +3,12 @@ package org.pdtoolkit.cluster.history;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.pdtoolkit.bytes.Bytes;
 
@@ -54,12 +58,24 @@ public record EventQuery(
      *
      * @param next the cursor for the next page, or null if this is the last
      * @param coverage the periods and gaps of the query's whole time range
+     * @param recorders the member that recorded each event, or "" for one from the local files
      */
-    public record Page(List<HistoryEvent> events, Cursor next, Coverage coverage) {}
+    public record Page(
+            List<HistoryEvent> events, List<String> recorders, Cursor next, Coverage coverage) {}
 
-    /** Runs the query. Blocks on the disk. */
+    /** Runs the query on the member's own records. Blocks on the disk. */
     public Page run(History history) {
+        return run(history, List.of());
+    }
+
+    /**
+     * Like {@link #run(History)}, but adds the replicated events that the member's files lack.
+     *
+     * @param replicated sorted by time
+     */
+    public Page run(History history, List<ReplicatedEvent> replicated) {
         Collector collector = new Collector(this);
+        replicated.forEach(copy -> collector.copies.add(copy.event()));
         List<Coverage.Period> periods = List.of();
         List<Coverage.Gap> gaps = new ArrayList<>();
         for (HistoryStream stream : STREAMS) {
@@ -71,12 +87,16 @@ public record EventQuery(
             }
         }
         gaps.sort(Comparator.comparingLong(Coverage.Gap::since));
+        Map<Cursor, String> copied = collector.visitCopies(replicated);
         List<HistoryEvent> events = new ArrayList<>();
+        List<String> recorders = new ArrayList<>();
         collector.kept.forEach(
-                (cursor, stored) ->
-                        events.add(EventCodec.decode(cursor.timeMillis(), stored.asByteBuffer())));
+                (cursor, stored) -> {
+                    events.add(EventCodec.decode(cursor.timeMillis(), stored.asByteBuffer()));
+                    recorders.add(copied.getOrDefault(cursor, ""));
+                });
         Cursor next = collector.firstOmitted == null ? null : collector.kept.lastKey();
-        return new Page(events, next, new Coverage(periods, gaps));
+        return new Page(events, recorders, next, new Coverage(periods, gaps));
     }
 
     /** Keeps the first matching records after the cursor, in their compact stored form. */
@@ -84,6 +104,10 @@ public record EventQuery(
         private final EventQuery query;
         private final Comparator<Cursor> order;
         private final NavigableMap<Cursor, Bytes> kept;
+
+        /** The replicated events that the scan has not found in the member's files. */
+        private final Set<HistoryEvent> copies = new HashSet<>();
+
         private long keptBytes;
         private int stream;
 
@@ -96,8 +120,33 @@ public record EventQuery(
             kept = new TreeMap<>(order);
         }
 
+        /** Offers the remaining {@link #copies}, and returns the member that recorded each. */
+        Map<Cursor, String> visitCopies(List<ReplicatedEvent> replicated) {
+            stream = STREAMS.size();
+            Map<Cursor, String> members = new HashMap<>();
+            // Positions count within a millisecond, so that they survive the deletion of old
+            // events.
+            Map<Long, Long> counts = new HashMap<>();
+            for (ReplicatedEvent copy : replicated) {
+                long time = copy.event().timeMillis();
+                long position = counts.merge(time, 1L, Long::sum);
+                if (time >= query.since && time <= query.until && copies.contains(copy.event())) {
+                    members.put(new Cursor(time, stream, position), copy.member());
+                    offer(time, position, EventCodec.encode(copy.event()).asByteBuffer());
+                }
+            }
+            return members;
+        }
+
         @Override
         public void visit(long timeMillis, long position, ByteBuffer payload) {
+            if (!copies.isEmpty() && STREAMS.get(stream) == HistoryStream.EVENTS) {
+                copies.remove(EventCodec.decode(timeMillis, payload.duplicate(), query.filter));
+            }
+            offer(timeMillis, position, payload);
+        }
+
+        private void offer(long timeMillis, long position, ByteBuffer payload) {
             Cursor cursor = new Cursor(timeMillis, stream, position);
             if ((query.after != null && order.compare(cursor, query.after) <= 0)
                     || (firstOmitted != null && order.compare(cursor, firstOmitted) > 0)

@@ -1,12 +1,13 @@
 package org.pdtoolkit.cluster.history;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 
 /**
  * A member's history: several {@link HistoryStream streams} of timed records, limited in age and
- * size. Apart from a member's own start and stop, only the PD leader appends. Lost records are
- * reported in the {@link Coverage}.
+ * size. Apart from a member's own start, stop and Local TSO allocators, only the PD leader appends.
+ * Lost records are reported in the {@link Coverage}.
  *
  * <p>Thread-safe. Times are Unix milliseconds. The wall clock may jump, so the records of a stream
  * are not always in time order.
@@ -46,6 +47,14 @@ public interface History {
     /** Appends an event to the stream of its kind. Never blocks. */
     default void record(HistoryEvent event) {
         append(event.kind().stream(), event.timeMillis(), EventCodec.encode(event));
+    }
+
+    /**
+     * Returns the events of all members that are in this member's replica of the store, oldest
+     * first. Needs no quorum, but may block on the disk.
+     */
+    default List<ReplicatedEvent> replicated() {
+        return List.of();
     }
 
     /** Starts or ends a {@link Coverage.Period}. Called when PD leadership changes. */

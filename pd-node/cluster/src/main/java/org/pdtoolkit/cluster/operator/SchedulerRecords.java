@@ -37,7 +37,6 @@ public final class SchedulerRecords implements RecordReader {
     /** The size for balance-range, where one job of TiDB's may exceed {@link #RECORD_BYTES_MAX}. */
     private static final int JOBS_BYTES_MAX = 6 << 20;
 
-    private final EvictionLog evictions = new EvictionLog();
     private final SchedulerValidator validator = new SchedulerValidator();
 
     @Override
@@ -89,7 +88,6 @@ public final class SchedulerRecords implements RecordReader {
                             + problems
                             + "; remove them or add them again");
         }
-        evictions.update(into.schedulers());
     }
 
     @SuppressWarnings("unchecked")

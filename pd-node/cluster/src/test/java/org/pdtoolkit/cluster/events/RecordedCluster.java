@@ -2,6 +2,7 @@ package org.pdtoolkit.cluster.events;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,11 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.history.EventKind;
 import org.pdtoolkit.cluster.history.HistoryEvent;
 import org.pdtoolkit.cluster.history.MemoryHistory;
+import org.pdtoolkit.cluster.history.ReplicatedHistory;
+import org.pdtoolkit.cluster.support.MemoryKv;
+import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.Records;
+import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.Epoch;
@@ -42,9 +47,24 @@ final class RecordedCluster {
     /** The stores that send no heartbeats. */
     final Set<Long> stopped = new HashSet<>();
 
+    /** The statistics of the stores that are not healthy. */
+    final Map<Long, StoreStats> stats = new HashMap<>();
+
     Records records = Records.of(Map.of());
 
+    private final MemoryKv kv;
+
     RecordedCluster() {
+        this(new MemoryKv(), 0, List.of());
+    }
+
+    private RecordedCluster(MemoryKv kv, long unixMillis, List<Region> stored) {
+        this.kv = kv;
+        kv.put(Op.Put.of(KeyPath.CLUSTER_ID, Bytes.ofLong(7))).join();
+        cluster.unixMillis(unixMillis);
+        stored.forEach(this::restore);
+        ReplicatedHistory replicated =
+                new ReplicatedHistory(history, "pd", 1, kv, Runnable::run, () -> 7);
         EventLog lines =
                 new EventLog(
                         (level, marker, line) -> {
@@ -54,11 +74,43 @@ final class RecordedCluster {
                             }
                         });
         recorder =
-                new EventRecorder(scheduling, () -> records, history, lines, cluster::unixMillis);
+                new EventRecorder(
+                        scheduling, () -> records, replicated, lines, cluster::unixMillis);
         for (long id = 1; id <= 5; id++) {
             addStore(id).inherit(cluster.now());
         }
         recorder.tick(cluster.now());
+    }
+
+    /** Returns the next leader, which has these regions on disk and is elected after a pause. */
+    RecordedCluster failOver(long seconds, Region... stored) {
+        RecordedCluster next =
+                new RecordedCluster(kv, cluster.unixMillis() + seconds * 1_000, List.of(stored));
+        next.stopped.addAll(stopped);
+        next.stats.putAll(stats);
+        return next;
+    }
+
+    /** Returns the statistics of a store with a disk of 100 GiB. */
+    static StoreStats stats(long freeGib, long slowScore) {
+        return new StoreStats(
+                100L << 30,
+                freeGib << 30,
+                0,
+                0,
+                0,
+                0,
+                false,
+                false,
+                slowScore,
+                Map.of(),
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                10);
     }
 
     Store addStore(long id) {
@@ -73,7 +125,7 @@ final class RecordedCluster {
             recorder.tick(cluster.now() + 1_000);
             for (Store store : cluster.stores().all()) {
                 if (!stopped.contains(store.id())) {
-                    scheduling.storeHeartbeat(store.id(), STATS);
+                    scheduling.storeHeartbeat(store.id(), stats.getOrDefault(store.id(), STATS));
                 }
             }
             recorder.tick(cluster.now());

@@ -62,6 +62,7 @@ class StoreEventsTest {
                         "change", "state",
                         "state", "Down",
                         "previous", "Disconnected",
+                        "since", "1000",
                         "address", "tikv6"),
                 pd.events(EventKind.STORE).get(2).fields());
     }

@@ -229,6 +229,9 @@ public final class KeyPath {
     /** Path prefix of the stores that are down. The value is the stored last heartbeat. */
     public static final String DOWN_STORES = "store_down/";
 
+    /** Path prefix of the replicated events; see {@code ReplicatedHistory}. */
+    public static final String EVENTS = "events/";
+
     /** Path prefix of the add-peer and remove-peer rates that Offline stores had before. */
     public static final String LIMITS_BEFORE_REMOVAL = "store_limit_before_removal/";
 

@@ -18,6 +18,8 @@ import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.placement.PdDatacentres;
 import org.pdtoolkit.placement.PdRestore;
 import org.pdtoolkit.placement.PlacementError;
+import org.pdtoolkit.placement.PlacementEvent.AllocatorElected;
+import org.pdtoolkit.placement.PlacementEvent.AllocatorElected.Cause;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.placement.sim.SimCluster;
 import org.pdtoolkit.placement.sim.SimNode;
@@ -82,6 +84,41 @@ class LocalTimestampsTest {
                                         allocator(name).map(node -> node.id),
                                         leader.map(Member::id)));
         assertEquals("dc-2", any.locations().get(4L));
+    }
+
+    /** Waits for an election of the allocator of dc-2 on a member, and returns its event. */
+    private AllocatorElected awaitElection(SimNode node) {
+        node.events.clear();
+        cluster.await(() -> serves(node, "dc-2"));
+        return node.events.stream()
+                .filter(AllocatorElected.class::isInstance)
+                .map(AllocatorElected.class::cast)
+                .filter(event -> event.datacentre().equals("dc-2"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void anElectionNamesThePreviousAllocatorAndTheCause() {
+        awaitAll();
+        SimNode first = allocator("dc-2").orElseThrow();
+        SimNode second = cluster.node(first.id == 3 ? 4 : 3);
+        first.crash();
+        AllocatorElected gone = awaitElection(second);
+        assertEquals(
+                List.of(first.id, Cause.GONE, false),
+                List.of(gone.previous(), gone.cause(), gone.remote()));
+        assertTrue(gone.leaderlessMillis() < 1_000, gone.toString());
+
+        SimNode remote = cluster.node(6);
+        CompletableFuture<Void> unused = remote.driver().transferAllocator("dc-2", remote.name);
+        AllocatorElected moved = awaitElection(remote);
+        assertEquals(
+                List.of(second.id, Cause.TRANSFER, true),
+                List.of(moved.previous(), moved.cause(), moved.remote()));
+
+        AllocatorElected back = awaitElection(second);
+        assertEquals(List.of(remote.id, Cause.RETURN), List.of(back.previous(), back.cause()));
     }
 
     @Test

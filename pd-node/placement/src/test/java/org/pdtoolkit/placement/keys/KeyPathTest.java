@@ -62,6 +62,7 @@ class KeyPathTest {
             DELETED_STORES recovery/deleted_store/
             STORES_HEARD recovery/stores_heard
             DOWN_STORES store_down/
+            EVENTS events/
             NAMED_PRIORITIES leader_priority_by_name/
             LIMITS_BEFORE_REMOVAL store_limit_before_removal/
             SERVICE_MIDDLEWARE service_middleware

@@ -18,6 +18,7 @@ import org.pdtoolkit.cluster.assembly.ClusterExecutors;
 import org.pdtoolkit.cluster.gc.GcTime;
 import org.pdtoolkit.cluster.gc.SafePoints;
 import org.pdtoolkit.cluster.history.MemoryHistory;
+import org.pdtoolkit.cluster.history.ReplicatedHistory;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.operator.RegionSplits;
 import org.pdtoolkit.cluster.region.BucketReports;
@@ -93,12 +94,21 @@ final class ServerProcess implements TimeSource, ClusterExecutors {
         regionsThread = new Lane(world, "regions", 100 * World.MICRO);
         regionFile = new RegionFile(world, node.runtime().regionStore());
         RegionPersister persister = new RegionPersister(regionFile);
+        ReplicatedHistory history =
+                new ReplicatedHistory(
+                        new MemoryHistory(this::wallMillis),
+                        node.name,
+                        node.runtime().consensus().memberId(),
+                        node.runtime().kv(),
+                        this::executeOnRegionsThread,
+                        driver::clusterId);
+        repeatOnTimer(ReplicatedHistory.RETRY_MILLIS, history::flush);
         ClusterAssembly assembly =
                 new ClusterAssembly(
                         driver,
                         node.runtime().kv(),
                         persister,
-                        new MemoryHistory(this::wallMillis),
+                        history,
                         this,
                         world.random.split(),
                         this,

@@ -56,7 +56,7 @@ class RepeatedWritesTest {
     /** Matches the keys that the leader writes in the background. */
     private static final Pattern BACKGROUND =
             Pattern.compile(
-                    "/(audit|elections|member|store_down|scheduler_config|record_writer)/"
+                    "/(audit|elections|events|member|store_down|scheduler_config|record_writer)/"
                             + "|/min_resolved_ts$");
 
     /** Matches the remaining seconds of the lowest service safe point, which count down. */

@@ -52,6 +52,7 @@ final class PdRecords {
                         keys.dcLocations(),
                         keys.localTso(),
                         keys.elections(),
+                        keys.of(KeyPath.EVENTS),
                         keys.of(KeyPath.NAMED_PRIORITIES),
                         keys.recordFence(),
                         keys.journal())

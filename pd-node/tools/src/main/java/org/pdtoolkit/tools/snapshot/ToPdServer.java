@@ -93,6 +93,7 @@ record ToPdServer(Optional<PdRelease> target, Consumer<String> warnings)
         records.deleteUnder(keys.of(KeyPath.DOWN_STORES));
         records.deleteUnder(keys.of(KeyPath.LIMITS_BEFORE_REMOVAL));
         records.deleteUnder(keys.elections());
+        records.deleteUnder(keys.of(KeyPath.EVENTS));
         records.deleteUnder(keys.of(KeyPath.NAMED_PRIORITIES));
         records.delete(keys.recordFence());
         records.deleteUnder(keys.journal());

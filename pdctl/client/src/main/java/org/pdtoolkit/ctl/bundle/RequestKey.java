@@ -40,6 +40,7 @@ public record RequestKey(String member, String path, String message) {
                     "region_id",
                     "key",
                     "limit",
+                    "replicated",
                     "step",
                     "start_key",
                     "end_key");

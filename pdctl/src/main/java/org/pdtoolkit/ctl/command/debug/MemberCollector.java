@@ -169,7 +169,7 @@ final class MemberCollector {
     }
 
     private void events() {
-        String first = API + "history/events?order=desc&limit=10000";
+        String first = API + "history/events?order=desc&limit=10000&replicated=true";
         String path = first;
         for (int page = 1; page <= EVENT_PAGES_MAX; page++) {
             progress.update(name + ": events, page " + page);

@@ -34,6 +34,7 @@ import org.pdtoolkit.ctl.render.WordWrap;
  * {@code explain leader}: who leads, why, and what will change.
  *
  * @param allocators the leader of each timestamp allocator; empty for one without a leader
+ * @param allocatorWhy how each datacentre's allocator was elected
  * @param election the election that is explained, or {@code null}
  * @param waiting what each member waits for; empty if there is a PD leader
  * @param settling whether the result is likely to change in a moment
@@ -43,6 +44,7 @@ public record LeaderExplanation(
         String pdLeader,
         long term,
         Map<String, String> allocators,
+        Map<String, List<String>> allocatorWhy,
         ElectionRecord election,
         List<String> why,
         List<String> next,
@@ -62,10 +64,10 @@ public record LeaderExplanation(
                 .schema("explain leader")
                 .option(TERM, "N", "explain the election of an earlier Raft term", List.of("2"))
                 .about(
-                        "Names the leaders of Raft, of PD and of each timestamp allocator, and"
-                                + " draws their election with each pre-vote and vote. Without a"
-                                + " leader, says what each member is waiting for. pd-server records"
-                                + " no elections.")
+                        "Names the leaders of Raft, of PD and of each timestamp allocator, and says"
+                                + " how each was elected. Draws the Raft election with each"
+                                + " pre-vote and vote. Without a leader, says what each member is"
+                                + " waiting for. pd-server records no elections.")
                 .example("pdctl explain leader", "pdctl explain leader --term 4");
     }
 
@@ -133,6 +135,7 @@ public record LeaderExplanation(
                         .filter(Objects::nonNull)
                         .reduce(0L, Math::max),
                 allocators,
+                AllocatorReasons.read(connection, Members.allocators(list)),
                 election,
                 why(election, pdLeader, allocators),
                 next,
@@ -185,6 +188,7 @@ public record LeaderExplanation(
         tree.put("term", term);
         tree.put("allocators", allocators);
         tree.put("why", why);
+        tree.put("allocator_why", allocatorWhy);
         tree.put("next", next);
         tree.put("waiting", waiting);
         tree.put("election", election == null ? null : election.json());
@@ -195,6 +199,8 @@ public record LeaderExplanation(
     public Table table() {
         List<List<String>> rows = new ArrayList<>(leaders());
         why.forEach(line -> rows.add(List.of("Why", line)));
+        allocatorWhy.forEach(
+                (name, lines) -> lines.forEach(line -> rows.add(List.of("Why " + name, line))));
         next.forEach(line -> rows.add(List.of("Next", line)));
         waiting.forEach((member, text) -> rows.add(List.of(member, text)));
         return new Table(List.of(), rows);
@@ -224,6 +230,8 @@ public record LeaderExplanation(
         if (election != null) {
             text.append('\n').append(ElectionDiagram.draw(election, screen.width(), paint));
         }
+        allocatorWhy.forEach(
+                (name, lines) -> section(text, "Allocator of " + name, lines, screen, paint));
         section(text, "Next", next, screen, paint);
         List<String> members = new ArrayList<>();
         waiting.forEach((member, state) -> members.add(member + " " + state + "."));

@@ -39,11 +39,13 @@ import org.pdtoolkit.pdapi.http.ClusterRoutes;
  * start_key, end_key    hex; one of the event's ranges overlaps this range
  * order                 asc (default) or desc, by time
  * limit                 events per page: 1,000 by default, at most 10,000
+ * replicated            true adds the replicated events that this member's files lack
  * after                 the "next" of the previous page, with the same other parameters
  *
  * {"member": "pd1", "now": 1700000009000,
- *  "events": [{"time": 1700000001000, "kind": "split", "text": "...", "count": 0,
- *              "region_ids": [2, 8], "store_ids": [1], "fields": {"name": "value"},
+ *  "events": [{"time": 1700000001000, "member": "pd1", "kind": "split", "text": "...",
+ *              "count": 0, "region_ids": [2, 8], "store_ids": [1],
+ *              "fields": {"name": "value"},
  *              "ranges": [{"region_id": 2, "start_key": "7480", "end_key": ""}]}],
  *  "next": "",
  *  "periods": [{"since": 1700000000000, "until": 1700000009000}],
@@ -100,9 +102,12 @@ public final class EventEndpoints implements HttpEndpoints {
                                 "limit", "a positive number", EventEndpoints::limit, LIMIT_DEFAULT),
                         given.value(
                                 "after", "the 'next' of a page", EventQuery.Cursor::parse, null));
+        boolean replicated =
+                given.value("replicated", "true or false", EventEndpoints::isTrue, false);
         return queries.submit(
                 () -> {
-                    EventQuery.Page page = query.run(history);
+                    EventQuery.Page page =
+                            query.run(history, replicated ? history.replicated() : List.of());
                     return HttpResponses.json(json -> write(json, page));
                 });
     }
@@ -116,6 +121,13 @@ public final class EventEndpoints implements HttpEndpoints {
             throw new IllegalArgumentException(order);
         }
         return order.equals("desc");
+    }
+
+    private static boolean isTrue(String text) {
+        if (!text.equals("true") && !text.equals("false")) {
+            throw new IllegalArgumentException(text);
+        }
+        return text.equals("true");
     }
 
     private static int limit(String text) {
@@ -145,8 +157,9 @@ public final class EventEndpoints implements HttpEndpoints {
         json.writeStringField("member", member);
         json.writeNumberField("now", wallMillis.getAsLong());
         json.writeArrayFieldStart("events");
-        for (HistoryEvent event : page.events()) {
-            write(json, event);
+        for (int i = 0; i < page.events().size(); i++) {
+            String recorder = page.recorders().get(i);
+            write(json, recorder.isEmpty() ? member : recorder, page.events().get(i));
         }
         json.writeEndArray();
         json.writeStringField("next", page.next() == null ? "" : page.next().format());
@@ -154,9 +167,11 @@ public final class EventEndpoints implements HttpEndpoints {
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, HistoryEvent event) throws IOException {
+    private static void write(JsonGenerator json, String recorder, HistoryEvent event)
+            throws IOException {
         json.writeStartObject();
         json.writeNumberField("time", event.timeMillis());
+        json.writeStringField("member", recorder);
         json.writeStringField("kind", event.kind().label());
         json.writeStringField("text", event.text());
         json.writeNumberField("count", event.count());

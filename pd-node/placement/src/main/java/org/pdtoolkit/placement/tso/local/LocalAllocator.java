@@ -10,6 +10,7 @@ import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.placement.PdDatacentres;
 import org.pdtoolkit.placement.PlacementEvent;
+import org.pdtoolkit.placement.PlacementEvent.AllocatorElected;
 import org.pdtoolkit.placement.StepDownReason;
 import org.pdtoolkit.placement.election.LeaderTerm;
 import org.pdtoolkit.placement.election.Leadership;
@@ -69,6 +70,12 @@ final class LocalAllocator {
     private long freeSinceNanos = Long.MIN_VALUE;
     private long campaignStartNanos;
 
+    /** The member that last ran the allocator, or 0 if this member has seen none. */
+    private long previous;
+
+    /** When the allocator was first seen without a leader; this member's failed attempts count. */
+    private long leaderlessSinceNanos = Long.MIN_VALUE;
+
     /**
      * This member's current period as the allocator's leader; null unless it holds the allocator's
      * leader key.
@@ -114,6 +121,13 @@ final class LocalAllocator {
     void update(Datacentre datacentre, long revision) {
         known = datacentre;
         knownRevision = revision;
+        // This member's own key names an earlier allocator only if it is from before its start.
+        if (datacentre.held() && (datacentre.holder() != tools.memberId() || attempt == 0)) {
+            previous = datacentre.holder();
+            leaderlessSinceNanos = Long.MIN_VALUE;
+        } else if (!serving && leaderlessSinceNanos == Long.MIN_VALUE) {
+            leaderlessSinceNanos = tools.time().monotonicNanos();
+        }
         tick();
     }
 
@@ -300,9 +314,9 @@ final class LocalAllocator {
         serving = true;
         lastLoggedReason = "";
         publish.accept(new LocalServingTerm(name, won, window.oracle(), tools.time()));
-        long tookMillis = (tools.time().monotonicNanos() - campaignStartNanos) / NANOS_PER_MILLI;
-        tools.events()
-                .accept(new PlacementEvent.AllocatorElected(name, won.revision(), tookMillis));
+        tools.events().accept(elected(won));
+        previous = tools.memberId();
+        leaderlessSinceNanos = Long.MIN_VALUE;
         if (known.next() == tools.memberId()) {
             // The allocator transfer is complete, so delete the key that names its target.
             Bytes next = tools.keys().nextAllocator(name);
@@ -313,6 +327,29 @@ final class LocalAllocator {
                             List.of(),
                             (result, error) -> {});
         }
+    }
+
+    private AllocatorElected elected(LeaderTerm won) {
+        long now = tools.time().monotonicNanos();
+        boolean remote = !known.members().contains(tools.memberId());
+        AllocatorElected.Cause cause;
+        if (known.next() != tools.memberId()) {
+            cause = previous == 0 ? AllocatorElected.Cause.FIRST : AllocatorElected.Cause.GONE;
+        } else if (previous == 0 || remote || known.members().contains(previous)) {
+            cause = AllocatorElected.Cause.TRANSFER;
+        } else {
+            cause = AllocatorElected.Cause.RETURN;
+        }
+        long since =
+                leaderlessSinceNanos == Long.MIN_VALUE ? campaignStartNanos : leaderlessSinceNanos;
+        return new AllocatorElected(
+                name,
+                won.revision(),
+                (now - campaignStartNanos) / NANOS_PER_MILLI,
+                previous,
+                cause,
+                remote,
+                (now - since) / NANOS_PER_MILLI);
     }
 
     private void lost(LeaderTerm of, StepDownReason reason) {
