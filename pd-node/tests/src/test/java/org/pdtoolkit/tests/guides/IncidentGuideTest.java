@@ -1,5 +1,6 @@
 package org.pdtoolkit.tests.guides;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -164,9 +165,10 @@ class IncidentGuideTest {
                         """);
 
         assertInOrder(output, CHANGED);
-        // A later leader reports the store as Down again, at another time.
-        String second = storeDown.toString().replace("Z", "");
-        assertTrue(output.lines().noneMatch(l -> l.startsWith(second) && l.contains(DOWN)), output);
+        // The event is replicated, and the later leaders have not recorded it again.
+        List<String> down = output.lines().filter(line -> line.contains(DOWN)).toList();
+        assertEquals(1, down.size(), output);
+        assertTrue(down.get(0).startsWith(storeDown.toString().replace("Z", "")), output);
         String gap = "(?m)^(\\S+Z) (\\S+Z) missing from .*: " + leader + " was the PD leader and";
         assertTrue(
                 Pattern.compile(gap)
