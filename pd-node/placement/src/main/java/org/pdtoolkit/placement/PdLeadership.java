@@ -35,6 +35,11 @@ public interface PdLeadership {
         return Optional.empty();
     }
 
+    /** Returns how often this process has stopped being the PD leader. */
+    default long endedTerms() {
+        return 0;
+    }
+
     /** Returns a future that is incomplete while this member leads and loads its regions. */
     default CompletableFuture<Void> endOfLoad() {
         return CompletableFuture.completedFuture(null);

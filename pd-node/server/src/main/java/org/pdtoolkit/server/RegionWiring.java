@@ -91,6 +91,7 @@ final class RegionWiring implements Wiring {
                 new StoreReconnects(
                         cluster.streams(),
                         node.runtime().consensus(),
+                        placement.driver(),
                         placement.timestamps()::endStreams);
         queries.register(node.metrics());
         node.runtime().reportRegions(this::holdsRegions, this::regionState);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Op;
@@ -112,6 +113,8 @@ public final class PlacementDriver
 
     /** Like {@link #servingTerm}, but also set while the leader loads its regions. */
     private volatile ServingTerm timestampTerm;
+
+    private final AtomicLong endedTerms = new AtomicLong();
 
     private volatile CompletableFuture<Void> endOfLoad = CompletableFuture.completedFuture(null);
 
@@ -252,8 +255,16 @@ public final class PlacementDriver
         if (opened != null && !opened.hasRegions()) {
             endOfLoad = new CompletableFuture<>();
         }
+        if (opened == null && timestampTerm != null) {
+            endedTerms.incrementAndGet();
+        }
         timestampTerm = opened;
         ended.complete(null);
+    }
+
+    @Override
+    public long endedTerms() {
+        return endedTerms.get();
     }
 
     @Override

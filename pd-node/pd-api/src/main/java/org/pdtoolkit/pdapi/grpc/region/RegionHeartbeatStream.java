@@ -32,8 +32,8 @@ import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
  * only commands and errors back to the store.
  *
  * <p>An invalid region does not close the stream. The stream closes if this member cannot accept
- * heartbeats. It stays open while there is no PD leader, because this member is likely to be
- * re-elected and closing would make all stores reconnect.
+ * heartbeats. It stays open while there is no PD leader, when the store would find none to
+ * reconnect to. If this member wins again, {@link StoreReconnects} closes it.
  *
  * <p>Heartbeats are read directly from the transport; see {@link WireStream}. If they arrive faster
  * than they are processed, they queue here until flow control blocks the store.

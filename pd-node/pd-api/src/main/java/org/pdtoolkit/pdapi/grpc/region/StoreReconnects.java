@@ -23,16 +23,18 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.pdapi.grpc.Forwarding;
+import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 
 /**
- * Makes running stores read the member list again when it has new client URLs (ADR 0033).
+ * Makes running stores reconnect when the member list has new client URLs (ADR 0033), and when this
+ * member has become the PD leader again.
  *
- * <p>TiKV reads the list whenever it reconnects, and then opens a new region heartbeat stream. A
- * stream that is older than a URL is therefore ended, and so is the timestamp stream on the same
- * connection. TiKV notices that only when it next sends on them, so its poll of the GC safe point,
- * which it repeats and then reconnects, is refused too. TiDB's connections and store heartbeats are
- * not affected.
+ * <p>Whenever TiKV reconnects, it reads the list, asks its hibernated regions for a heartbeat, and
+ * opens a new region heartbeat stream. A stream that is older than a URL or from an earlier term is
+ * therefore ended, and so is the timestamp stream on the same connection. TiKV notices that only
+ * when it next sends on them, so its poll of the GC safe point, which it repeats and then
+ * reconnects, is refused too. TiDB's connections and store heartbeats are not affected.
  *
  * <p>Thread-safe. Only {@link #awaitStores} blocks.
  */
@@ -52,15 +54,23 @@ public final class StoreReconnects implements ServerInterceptor {
 
     private static final Status RECONNECT =
             Status.UNAVAILABLE.withDescription(
-                    "the PD members have changed; reconnect to read the member list");
+                    "the PD members or the leader's term have changed; reconnect");
 
-    /** A store's stream and connection, and the client URLs that the store has read. */
-    private record Client(RegionHeartbeatStream stream, SocketAddress address, Set<String> known) {}
+    /**
+     * A store's stream and connection, the client URLs that the store has read, and {@link
+     * PdLeadership#endedTerms} at that time.
+     */
+    private record Client(
+            RegionHeartbeatStream stream,
+            SocketAddress address,
+            Set<String> known,
+            long endedTerms) {}
 
     /** A store whose stream was ended, and that has not come back. */
     private record Pending(Set<String> known, long untilTick) {}
 
     private final Consensus consensus;
+    private final PdLeadership leadership;
 
     private final BiConsumer<Set<SocketAddress>, Status> endTimestampStreams;
     private final List<Client> clients = new ArrayList<>();
@@ -74,9 +84,11 @@ public final class StoreReconnects implements ServerInterceptor {
     public StoreReconnects(
             HeartbeatStreams streams,
             Consensus consensus,
+            PdLeadership leadership,
             BiConsumer<Set<SocketAddress>, Status> endTimestampStreams) {
         this.endTimestampStreams = endTimestampStreams;
         this.consensus = consensus;
+        this.leadership = leadership;
 
         streams.openListener(this::onOpen);
     }
@@ -90,7 +102,12 @@ public final class StoreReconnects implements ServerInterceptor {
 
     private synchronized void onOpen(RegionHeartbeatStream stream, SocketAddress address) {
         // A store that was made to reconnect may just have missed a further change.
-        clients.add(new Client(stream, address, pending.isEmpty() ? urls(true) : settled));
+        clients.add(
+                new Client(
+                        stream,
+                        address,
+                        pending.isEmpty() ? urls(true) : settled,
+                        leadership.endedTerms()));
         pending.remove(address);
     }
 
@@ -111,7 +128,7 @@ public final class StoreReconnects implements ServerInterceptor {
             }
             outdated =
                     clients.stream()
-                            .filter(client -> !client.known().containsAll(settled))
+                            .filter(this::isOutdated)
                             .limit(leaving ? clients.size() : 1 + clients.size() / SPREAD_TICKS)
                             .toList();
             outdated.forEach(
@@ -125,6 +142,12 @@ public final class StoreReconnects implements ServerInterceptor {
             endTimestampStreams.accept(
                     outdated.stream().map(Client::address).collect(Collectors.toSet()), RECONNECT);
         }
+    }
+
+    /** A new term has no region heartbeats, and a store can reconnect only once it has begun. */
+    private boolean isOutdated(Client client) {
+        return !client.known().containsAll(settled)
+                || (client.endedTerms() < leadership.endedTerms() && leadership.promoted());
     }
 
     /**
