@@ -98,7 +98,7 @@ public final class ConfigLoader {
     /** Returns the output of {@code --version}, which succeeds even if options are invalid. */
     private LoadResult version() {
         parse(ConfigSchema.ANNOUNCED_VERSION);
-        String announced = new NodeConfig(values, Map.of()).announcedVersion();
+        String announced = new NodeConfig(values, Map.of(), Map.of()).announcedVersion();
         return new LoadResult.Exit(LoadResult.EXIT_OK, HelpText.version(announced), "");
     }
 
@@ -110,7 +110,7 @@ public final class ConfigLoader {
     private LoadResult resolve(ClusterSettingsCheck check) {
         ConfigSchema.options().forEach(this::parse);
         derive();
-        NodeConfig config = new NodeConfig(values, sources.clusterSettings());
+        NodeConfig config = new NodeConfig(values, sources.clusterSettings(), sources.labels());
         ConfigValidator rules = new ConfigValidator(config, given, invalidOptions, sources::origin);
         rules.check();
         problems.addAll(rules.problems());
@@ -273,7 +273,7 @@ public final class ConfigLoader {
         if (ConfigValidator.DISCOVERIES.stream().anyMatch(given::contains)) {
             return;
         }
-        NodeConfig soFar = new NodeConfig(values, Map.of());
+        NodeConfig soFar = new NodeConfig(values, Map.of(), Map.of());
         values.computeIfAbsent(
                 ConfigSchema.INITIAL_CLUSTER,
                 option ->

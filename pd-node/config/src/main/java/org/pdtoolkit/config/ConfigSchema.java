@@ -400,7 +400,11 @@ public final class ConfigSchema {
             key("zone", ConfigType.text("NAME"), Group.ELECTION)
                     .inFile("labels.zone")
                     .defaults("")
-                    .doc("Datacenter of this member, used by enable-local-tso.")
+                    .doc(
+                            "Zone or datacenter of this member, for enable-local-tso and for"
+                                    + " pdctl's fault tolerance. The file's table [labels] takes"
+                                    + " further labels, such as host and rack. Use the same keys"
+                                    + " and values as for the stores.")
                     .register(LIST::add);
 
     // ---- Storage and limits

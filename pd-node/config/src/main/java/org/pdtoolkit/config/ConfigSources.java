@@ -34,6 +34,7 @@ final class ConfigSources {
             Set.of("PD_NODE_JAVA_OPTS", "PD_NODE_HEAP");
     private static final String ENVIRONMENT_PREFIX = "PD_NODE_";
     private static final String ETCD_PREFIX = "ETCD_";
+    private static final String LABEL_PREFIX = "labels.";
 
     /** Matches the variables that Kubernetes sets for a service whose name starts with pd-node. */
     private static final String SERVICE_VARIABLE = ".*_(SERVICE_HOST|PORT)(_.*)?";
@@ -69,6 +70,7 @@ final class ConfigSources {
     private final ConfigLayer defaultVariables = new ConfigLayer();
 
     private final Map<String, Object> clusterSettings = new LinkedHashMap<>();
+    private final Map<String, String> labels = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
     private final List<String> unsupported = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
@@ -100,6 +102,11 @@ final class ConfigSources {
      */
     Map<String, Object> clusterSettings() {
         return clusterSettings;
+    }
+
+    /** Returns the keys of the file's table {@code labels} that are no option. */
+    Map<String, String> labels() {
+        return labels;
     }
 
     List<String> problems() {
@@ -351,7 +358,9 @@ final class ConfigSources {
         content.forEach(
                 (key, text) -> {
                     Optional<Effect> effect = UnimplementedOptions.ofFileKey(key);
-                    if (effect.isEmpty() || Restrictions.isNamedBy(key)) {
+                    if (key.startsWith(LABEL_PREFIX) && !Restrictions.isNamedBy(key)) {
+                        labels.put(key.substring(LABEL_PREFIX.length()), text);
+                    } else if (effect.isEmpty() || Restrictions.isNamedBy(key)) {
                         reportUnknownKey(key, text, file);
                     } else if (effect.get() == Effect.IGNORED) {
                         int dot = key.indexOf('.');

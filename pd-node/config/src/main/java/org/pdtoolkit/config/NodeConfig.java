@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.pdtoolkit.config.DiscoverySettings.Login;
 import org.pdtoolkit.config.DiscoverySettings.Registry;
@@ -42,6 +43,7 @@ public final class NodeConfig {
 
     private final Map<ConfigKey<?>, Object> values;
     private final Map<String, Object> clusterSettings;
+    private final Map<String, String> labels;
 
     /**
      * The PEM files for TLS.
@@ -91,7 +93,11 @@ public final class NodeConfig {
     /**
      * Creates a configuration from parsed values. Only {@link ConfigLoader} calls this constructor.
      */
-    NodeConfig(Map<ConfigKey<?>, Object> values, Map<String, Object> clusterSettings) {
+    NodeConfig(
+            Map<ConfigKey<?>, Object> values,
+            Map<String, Object> clusterSettings,
+            Map<String, String> labels) {
+        this.labels = Map.copyOf(labels);
         this.values = new LinkedHashMap<>(values);
         this.clusterSettings = Collections.unmodifiableMap(new LinkedHashMap<>(clusterSettings));
     }
@@ -369,6 +375,15 @@ public final class NodeConfig {
     /** Returns this member's datacenter, or an empty string if it is not set. */
     public String zone() {
         return find(ConfigSchema.ZONE).orElse("");
+    }
+
+    /** Returns this member's labels, including its zone, sorted by key. */
+    public Map<String, String> labels() {
+        Map<String, String> all = new TreeMap<>(labels);
+        if (!zone().isEmpty()) {
+            all.put("zone", zone());
+        }
+        return all;
     }
 
     /** Returns the number of applied entries between snapshots. */

@@ -123,7 +123,6 @@ public final class UnimplementedOptions {
                             "enable-dashboard enable-dynamic-config"
                                     + " max-concurrent-tso-proxy-streamings namespace-classifier"
                                     + " tso-proxy-recv-from-client-timeout"),
-                    Map.entry("labels", "*"),
                     Map.entry("schedulers-payload", "*"),
                     Map.entry("metering", "*"),
                     Map.entry("metric", "job interval"),

@@ -116,6 +116,16 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void labelsComeFromTheFileAndTheZoneFlag() throws IOException {
+        Path file = file("[labels]\nzone = 'a'\nrack = 'r,1'\n'k8s.io/host' = 'h'");
+
+        assertEquals(
+                Map.of("zone", "b", "rack", "r,1", "k8s.io/host", "h"),
+                started(load(Map.of(), "--config=" + file, "--zone=b")).labels());
+        assertEquals(Map.of(), started(load(Map.of())).labels());
+    }
+
+    @Test
     void anErrorNamesTheSourceThatWins() throws IOException {
         Map<String, String> variables = Map.of("PD_NODE_LEASE", "x", "ETCD_LEASE", "y");
         String errors = refused(load(variables, "--config=" + file("lease = 3601"))).stderrText();

@@ -73,9 +73,9 @@ class ConfigSchemaTest {
         assertEquals(flags.size(), new HashSet<>(flags).size(), flags.toString());
         assertEquals(fileKeys.size(), new HashSet<>(fileKeys).size(), fileKeys.toString());
         for (String key : fileKeys) {
-            // Exempt the metric and labels sections of the file, in which some keys are implemented
+            // Exempt the metric section of the file, in which some keys are implemented
             // and the others are ignored.
-            boolean partly = key.startsWith("metric") || key.startsWith("labels.");
+            boolean partly = key.startsWith("metric");
             assertTrue(UnimplementedOptions.ofFileKey(key).isEmpty() || partly, key);
         }
     }

@@ -48,7 +48,7 @@ public final class NodeConfigView implements WholeConfig {
         whole.put("replication", ConfigView.section(config, "replication"));
         whole.put("pd-server", ConfigView.section(config, "pd-server"));
         whole.put("cluster-version", config.clusterVersion().toString());
-        whole.put("labels", Map.of());
+        whole.put("labels", node.labels());
         whole.putAll(storage());
         whole.put("security", security());
         whole.put("label-property", ConfigView.labelProperties(config));
