@@ -20,6 +20,9 @@ final class Heartbeats {
 
     private static final long QUERIES_PER_MIB = 1_024;
 
+    /** How long TiKV sends substitutes for the heartbeats of a Raft loop that hangs. */
+    private static final long SUBSTITUTE_SECONDS_MAX = 300;
+
     /**
      * The largest relative error of each reported value.
      *
@@ -91,7 +94,10 @@ final class Heartbeats {
         }
         Map<SimStore, StoreStats> all = new LinkedHashMap<>();
         for (SimStore store : cluster.stores()) {
-            if (store.alive()) {
+            boolean givenUp =
+                    store.stalled()
+                            && unixSeconds - store.lastHeartbeatSeconds > SUBSTITUTE_SECONDS_MAX;
+            if (store.alive() && !givenUp) {
                 double[] sums = held.getOrDefault(store.id, new double[2]);
                 long used = Math.min((long) (sums[1] * error(noise.space())), store.capacityMib);
                 StoreStats.Builder stats =
@@ -103,8 +109,11 @@ final class Heartbeats {
                                         store.full ? 0 : (store.capacityMib - used) * BYTES_PER_MIB)
                                 .setUsedSize(used * BYTES_PER_MIB)
                                 .setRegionCount((int) sums[0])
-                                .setIsBusy(now < store.busyUntil)
-                                .setSlowScore(store.slow || store.slowByFile ? 100 : 1);
+                                .setIsBusy(now < store.busyUntil || store.stalled())
+                                .setSlowScore(
+                                        store.slow || store.slowByFile || store.stalled()
+                                                ? 100
+                                                : 1);
                 addLoad(stats, store, unixSeconds);
                 all.put(store, stats.build());
             }
@@ -134,7 +143,9 @@ final class Heartbeats {
         store.reads.clear();
         store.written = 0;
         store.updated = 0;
-        store.lastHeartbeatSeconds = unixSeconds;
+        if (!store.stalled()) {
+            store.lastHeartbeatSeconds = unixSeconds;
+        }
     }
 
     private static long bytes(double mib) {

@@ -41,6 +41,9 @@ final class SimCluster {
      */
     private static final long REPORTS_APART_MILLIS = 37_081;
 
+    /** TiKV's {@code peer-stale-state-check-interval}, and then its heartbeat timer. */
+    private static final long HIBERNATED_MILLIS = 360_000;
+
     private static final long UNREPORTED = Long.MIN_VALUE / 2;
     private static final long ELECTION_MILLIS = 10_000;
 
@@ -95,6 +98,9 @@ final class SimCluster {
 
     /** The rate at which a store receives snapshots and missed entries. */
     double snapshotMibPerMilli = 0.1;
+
+    /** Whether regions without writes report only after a reconnect, and every six minutes. */
+    boolean hibernates;
 
     private final Load load;
     private final Pd pd;
@@ -281,7 +287,8 @@ final class SimCluster {
         double seconds = lastTick == 0 ? 0 : (now - lastTick) / 1_000.0;
         lastTick = now;
         mibPerHeat += load.writeMibPerSecond() * seconds / Math.max(totalHeat, 1e-9);
-        boolean losses = peersDeleted || stores.values().stream().anyMatch(store -> !store.alive());
+        boolean losses =
+                peersDeleted || stores.values().stream().anyMatch(store -> !store.responds());
         int visits = Math.max(VISITS_MIN, regions.size() / SWEEP_TICKS_MAX);
         List<SimRegion> batch = new ArrayList<>();
         for (Iterator<SimRegion> next = due.iterator(); next.hasNext() && batch.size() < visits; ) {
@@ -333,7 +340,7 @@ final class SimCluster {
     }
 
     boolean isPeerAlive(SimRegion region, Peer peer) {
-        return stores.get(peer.getStoreId()).alive()
+        return stores.get(peer.getStoreId()).responds()
                 && !region.isDeleted(peer)
                 && region.stalledPeerId != peer.getId();
     }
@@ -343,8 +350,8 @@ final class SimCluster {
         SimStore store = stores.get(peer.getStoreId());
         long since =
                 region.stalledPeerId == peer.getId()
-                        ? Math.min(region.stalledAt, store.stoppedAt)
-                        : store.stoppedAt;
+                        ? Math.min(region.stalledAt, store.unresponsiveSince())
+                        : store.unresponsiveSince();
         return since != SimStore.ALIVE && now - since > load.downAfterSeconds() * 1_000L
                 ? (now - since) / 1_000
                 : 0;
@@ -384,9 +391,16 @@ final class SimCluster {
     }
 
     private boolean isHeartbeatDue(SimRegion region, long now) {
-        return region.reportedAt == UNREPORTED
-                || (heartbeatSlot(region, now) != heartbeatSlot(region, region.reportedAt)
-                        && now >= stores.get(region.leader().getStoreId()).regionTimersEnd);
+        if (region.reportedAt == UNREPORTED) {
+            return true;
+        }
+        long timersEnd = stores.get(region.leader().getStoreId()).regionTimersEnd;
+        boolean elapsed =
+                hibernates && region.written == 0
+                        ? region.reportedAt < timersEnd
+                                || now - region.reportedAt >= HIBERNATED_MILLIS
+                        : heartbeatSlot(region, now) != heartbeatSlot(region, region.reportedAt);
+        return elapsed && now >= timersEnd;
     }
 
     /**
@@ -420,7 +434,7 @@ final class SimCluster {
         }
         region.forced = false;
         SimStore store = stores.get(region.leader().getStoreId());
-        if (!store.alive() && now - store.stoppedAt < ELECTION_MILLIS) {
+        if (!store.responds() && now - store.unresponsiveSince() < ELECTION_MILLIS) {
             return false;
         }
         if (region.leaderless && now - store.lastStop < ELECTION_MILLIS) {
@@ -502,7 +516,7 @@ final class SimCluster {
 
     private long snapshotEnd(SimRegion region, long storeId, long now) {
         SimStore store = stores.get(storeId);
-        if (store == null || !store.alive()) {
+        if (store == null || !store.responds()) {
             return Long.MAX_VALUE;
         }
         long millis = (long) (region.sizeMib / snapshotMibPerMilli);

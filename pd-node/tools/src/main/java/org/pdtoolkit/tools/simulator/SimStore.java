@@ -31,6 +31,9 @@ final class SimStore {
     /** The time at which the store stopped, or {@link #ALIVE} while it runs. */
     volatile long stoppedAt = ALIVE;
 
+    /** The time since which the file store-N.stalled hangs the Raft loop, or {@link #ALIVE}. */
+    long stalledAt = ALIVE;
+
     /** True for a TiFlash store, which PD gives only learners. */
     boolean tiflash;
 
@@ -69,7 +72,7 @@ final class SimStore {
     /** MiB read since the last store heartbeat, by region id. */
     final Map<Long, Double> reads = new TreeMap<>();
 
-    /** The Unix time of the last store heartbeat, or 0 before the first. */
+    /** The Unix time of the last regular store heartbeat, or 0 before the first. */
     long lastHeartbeatSeconds;
 
     /** The time at which the store can start receiving the next snapshot. */
@@ -94,7 +97,9 @@ final class SimStore {
     }
 
     /** Applies the faults that files in the directory request. */
-    void readFaults(Path dir) {
+    void readFaults(Path dir, long now) {
+        boolean stalled = Files.exists(dir.resolve("store-" + number + ".stalled"));
+        stalledAt = stalled ? Math.min(stalledAt, now) : ALIVE;
         slowByFile = Files.exists(dir.resolve("store-" + number + ".slow"));
         full = Files.exists(dir.resolve("store-" + number + ".full"));
     }
@@ -140,6 +145,19 @@ final class SimStore {
 
     boolean alive() {
         return stoppedAt == ALIVE;
+    }
+
+    boolean stalled() {
+        return stalledAt != ALIVE;
+    }
+
+    /** Returns the time since which the store processes no Raft messages, or {@link #ALIVE}. */
+    long unresponsiveSince() {
+        return Math.min(stoppedAt, stalledAt);
+    }
+
+    boolean responds() {
+        return unresponsiveSince() == ALIVE;
     }
 
     /** Returns whether the store takes queries. TiFlash sends heartbeats long before it does. */

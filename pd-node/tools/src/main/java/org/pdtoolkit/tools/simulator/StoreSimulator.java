@@ -328,8 +328,9 @@ public final class StoreSimulator implements AutoCloseable {
             return;
         }
         hotSpots.readFiles(dir, out::println);
+        cluster.hibernates = Files.exists(dir.resolve("hibernate"));
         for (SimStore store : cluster.stores()) {
-            store.readFaults(dir);
+            store.readFaults(dir, now);
             boolean stopped = Files.exists(dir.resolve("store-" + store.number + ".stopped"));
             boolean restart = store.takeRestartRequest(dir);
             if (store.alive()) {

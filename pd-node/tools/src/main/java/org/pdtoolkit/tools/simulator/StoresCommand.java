@@ -26,7 +26,11 @@ import picocli.CommandLine.ParameterException;
             "To simulate a power failure of store N, create the file DIR/store-N.stopped."
                     + " Delete the file to start the store again. To restart the store in one"
                     + " step, create store-N.restart. Likewise, store-N.slow makes the store"
-                    + " report a slow disk, and store-N.full a full one.",
+                    + " report a slow disk, and store-N.full a full one. store-N.stalled hangs its"
+                    + " Raft loop: its peers stop, and it sends substitute heartbeats for five"
+                    + " minutes.",
+            "While DIR/hibernate exists, a region without writes reports only every six minutes,"
+                    + " and after its store has reconnected.",
             "To add 8 MiB/s of writes or reads to one region, write its position in the key"
                     + " space, from 0 to 1, to DIR/hot-write or DIR/hot-read."
         },
@@ -179,7 +183,7 @@ public final class StoresCommand implements Runnable {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Directory to watch for store-N.* and hot-* files.")
+            description = "Directory to watch for store-N.*, hot-* and hibernate files.")
     private Path dir;
 
     @Option(

@@ -27,6 +27,7 @@ import org.pdtoolkit.wire.pdpb.ChangePeerV2;
 import org.pdtoolkit.wire.pdpb.Merge;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatResponse;
 import org.pdtoolkit.wire.pdpb.SplitID;
+import org.pdtoolkit.wire.pdpb.StoreStats;
 import org.pdtoolkit.wire.pdpb.TransferLeader;
 
 class SimClusterTest {
@@ -365,6 +366,41 @@ class SimClusterTest {
 
         world.tick(1_110_000);
         assertTrue(pd.reported.contains(2L), "a running timer is not restarted");
+    }
+
+    @Test
+    void aHibernatedRegionReportsAfterAReconnectAndEverySixMinutes() {
+        region(1, "", "", 10);
+        world.hibernates = true;
+        world.reportAll();
+        world.tick(1_000_000);
+        world.tick(1_359_000);
+        assertEquals(1, pd.reported.size());
+        world.tick(1_360_000);
+        assertEquals(2, pd.reported.size());
+
+        world.reconnected(world.store(1), 1_400_000);
+        world.tick(1_459_000);
+        assertEquals(2, pd.reported.size());
+        world.tick(1_460_000);
+        world.tick(1_600_000);
+        assertEquals(3, pd.reported.size());
+    }
+
+    @Test
+    void aStalledStoreSendsSubstituteHeartbeatsForFiveMinutes() {
+        SimRegion region = region(1, "", "", 10);
+        SimStore store = world.store(2);
+        world.heartbeats.stores(0, 1_000);
+        store.stalledAt = 0;
+        world.heartbeats.stores(0, 1_020);
+
+        StoreStats last = world.heartbeats.stores(0, 1_300).get(store);
+        assertTrue(last.getIsBusy());
+        assertEquals(100, last.getSlowScore());
+        assertEquals(1_000, last.getInterval().getStartTimestamp());
+        assertFalse(world.isPeerAlive(region, region.peerOnStore(2)));
+        assertFalse(world.heartbeats.stores(0, 1_301).containsKey(store));
     }
 
     @Test
