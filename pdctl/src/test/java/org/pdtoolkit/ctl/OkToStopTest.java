@@ -25,6 +25,7 @@ class OkToStopTest {
             ", promote learner " + PEER_4 + " to voter, demote voter peer 2 on store 2 to learner}";
 
     private final PdServer pd = PdServer.start();
+    private String statusOfStore3 = "";
 
     @AfterEach
     void stop() {
@@ -39,7 +40,7 @@ class OkToStopTest {
             all.add(
                     ("{'store':{'id':%d,'address':'h%1$d:1','state_name':'%s','last_heartbeat':"
                                     + "%d000000000,'labels':[{'key':'%s','value':'%s'}]},"
-                                    + "'status':{'capacity':'1TiB',"
+                                    + "'status':{%s'capacity':'1TiB',"
                                     + "'available':'900GiB','region_count':0}}")
                             .formatted(
                                     id,
@@ -47,7 +48,8 @@ class OkToStopTest {
                                     1_700_000_000
                                             + (id > heartbeats.length ? 0 : heartbeats[id - 1]),
                                     id == 6 ? "engine" : "zone",
-                                    labels.get(id - 1)));
+                                    labels.get(id - 1),
+                                    id == 3 ? statusOfStore3 : ""));
         }
         serve("GET " + StoreStatus.PATH, "{'stores':" + all + "}");
     }
@@ -119,6 +121,26 @@ class OkToStopTest {
         oneRegion(peers, more);
 
         assertEquals(expected == null ? "" : expected, causes(words + " --no-wait"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+            'is_busy':true,'slow_score':100                    | store_stalled
+            'is_busy':true,'slow_score':100,'is_stalled':true  | store_stalled
+            'is_busy':true,'slow_score':100,'is_stalled':false |
+            'is_busy':true,'slow_score':99                     |
+            'slow_score':100                                   |
+            """)
+    void aStoreThatMaySendSubstituteHeartbeatsHasNoVote(String status, String expected) {
+        statusOfStore3 = status + ",";
+        stores();
+        oneRegion("1 2 3", null);
+
+        assertEquals(expected == null ? "" : expected, causes("1 --no-wait"));
     }
 
     @ParameterizedTest

@@ -1,7 +1,9 @@
 package org.pdtoolkit.ctl.cli;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -47,6 +49,7 @@ public final class CheckReport implements TableView, NamedView {
             String check, Verdict verdict, String text, String step, List<String> commands) {}
 
     private final List<Finding> findings = new ArrayList<>();
+    private final Map<String, String> blockers = new HashMap<>();
     private final String commandName;
     private RuntimeException internalError;
     private boolean folded;
@@ -54,6 +57,37 @@ public final class CheckReport implements TableView, NamedView {
     /** Creates an empty report. Next steps refer to the command by the given name. */
     public CheckReport(String commandName) {
         this.commandName = commandName;
+    }
+
+    /** Records that a finding of the check {@code cause} keeps other checks from running. */
+    public void blockedBy(String cause, Collection<String> checks) {
+        checks.forEach(check -> blockers.putIfAbsent(check, cause));
+    }
+
+    /**
+     * Drops the findings of all other checks. A check that was blocked by a dropped one warns in
+     * its place, so that it does not seem to have passed.
+     *
+     * @param listAll whether each of the checks must have a finding
+     */
+    public void retain(Collection<String> checks, boolean listAll) {
+        findings.removeIf(finding -> !checks.contains(finding.check()));
+        for (String check : checks) {
+            String cause = blockers.get(check);
+            boolean missing = listAll && isSilent(check);
+            if (cause != null && (missing || !checks.contains(cause))) {
+                warning(
+                        check,
+                        "not checked, because of a problem that the check " + cause + " reports",
+                        "follow the step of '" + commandName + " --check " + cause + "'");
+            } else if (missing) {
+                ok(check, "nothing to report");
+            }
+        }
+    }
+
+    private boolean isSilent(String check) {
+        return findings.stream().noneMatch(finding -> finding.check().equals(check));
     }
 
     /** Makes a terminal show the checks that passed in one line. */
@@ -80,7 +114,7 @@ public final class CheckReport implements TableView, NamedView {
 
     /** Reports that a check passed, unless it already has a finding. */
     public void okIfSilent(String check, String text) {
-        if (findings.stream().noneMatch(finding -> finding.check().equals(check))) {
+        if (isSilent(check)) {
             ok(check, text);
         }
     }
@@ -112,8 +146,14 @@ public final class CheckReport implements TableView, NamedView {
 
     /** Runs a check. A failure in it becomes a finding, so that the other checks still run. */
     public void attempt(String check, Runnable body) {
+        attempt(check, body, List.of());
+    }
+
+    /** Runs a check whose failure keeps the {@code dependents} from running. */
+    public void attempt(String check, Runnable body, Collection<String> dependents) {
         try {
             body.run();
+            return;
         } catch (CtlException e) {
             // After Ctrl-C, print nothing: aborted requests would look like unreachable members.
             Cancellation.check();
@@ -125,6 +165,7 @@ public final class CheckReport implements TableView, NamedView {
                     "not checked: internal error in pdctl: " + e,
                     "this is a bug; rerun " + commandName + " with --debug and report the output");
         }
+        blockedBy(check, dependents);
     }
 
     /** Throws the first unexpected exception that {@link #attempt} caught, if any. */

@@ -144,6 +144,9 @@ final class ReasonText {
     }
 
     private String busy(long storeId) {
+        if (state.cluster().assess(storeId).is(State.STALLED)) {
+            return "the store is stalled: its Raft loop has missed a heartbeat";
+        }
         return state.cluster().assess(storeId).is(State.CATCHING_UP)
                 ? "the store is catching up after a restart; idle regions keep is_busy set for up"
                         + " to 5 minutes"

@@ -144,6 +144,7 @@ public final class Replicas {
         Peer peer = region.healthy() ? null : region.peerOn(planned.storeId());
         if (store == null
                 || store.silent(cluster.now())
+                || store.stats().substitute()
                 || (peer != null && region.down(peer.id()) != null)) {
             return Standing.GONE;
         }

@@ -24,7 +24,8 @@ import org.pdtoolkit.schedule.store.StoreStats;
 /**
  * The private cluster on which a forecast runs the checkers. It has the stores, settings and rules
  * from after the change, and each store's totals instead of its regions. Stores are never busy, a
- * store that sends no heartbeats is assumed to stay away, and a maintenance lasts until it expires.
+ * store that is silent or stalled is assumed to stay away, and a maintenance lasts until it
+ * expires.
  */
 final class ModelCluster {
     private static final long MIB = 1L << 20;
@@ -76,7 +77,11 @@ final class ModelCluster {
             held.peers = now.regions();
             held.mib = now.regionMib();
             contents.put(store.id(), held);
-            report(store, NOW - Math.min(now.assessment().silentMillis(), NOW));
+            long silence = now.assessment().silentMillis();
+            if (now.assessment().is(State.STALLED)) {
+                silence = Math.max(silence, Store.DISCONNECTED_MILLIS + 1);
+            }
+            report(store, NOW - Math.min(silence, NOW));
             if (now.leavingMillis() > 0) {
                 store.leavingSince(NOW - now.leavingMillis());
             }

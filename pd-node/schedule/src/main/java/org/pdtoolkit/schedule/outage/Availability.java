@@ -8,6 +8,7 @@ import org.pdtoolkit.schedule.store.StoreAssessment.State;
  */
 enum Availability {
     DOWN(Cause.STORE_DOWN),
+    STALLED(Cause.STORE_STALLED),
     LATE(Cause.STORE_SILENT),
     UNKNOWN(Cause.STORE_UNKNOWN),
     MAINTENANCE(Cause.MAINTENANCE),
@@ -34,6 +35,7 @@ enum Availability {
         }
         return switch (obstacle) {
             case UNREGISTERED, TOMBSTONE, DOWN, SILENT -> DOWN;
+            case STALLED -> STALLED;
             case LATE -> LATE;
             case UNHEARD -> UNKNOWN;
             case MAINTENANCE, STOPPING -> MAINTENANCE;

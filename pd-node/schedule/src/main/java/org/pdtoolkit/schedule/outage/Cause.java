@@ -13,6 +13,7 @@ public enum Cause {
                     + " the new voters"),
     WITNESS("%1$s would have no voter with data: only witnesses remain"),
     STORE_DOWN("%1$s would lose the quorum: another voter is down, on %2$s"),
+    STORE_STALLED("%1$s would lose the quorum: Raft has stalled on %2$s"),
     STORE_SILENT("%1$s may lose the quorum: heartbeats are overdue from %2$s"),
     STORE_UNKNOWN("%1$s may lose the quorum: the PD leader has no heartbeat yet from %2$s"),
     MAINTENANCE(
@@ -36,7 +37,8 @@ public enum Cause {
     TIFLASH_STARTING("%1$s would keep no TiFlash replica that is known to take queries"),
     UNKNOWN_OPERATOR("%1$s cannot be checked: a running operator has an unknown kind of step"),
     NOT_REPORTED("%1$s cannot be checked: no heartbeat since the PD leader was elected"),
-    KEY_RANGE_HOLE("%1$s cannot be checked: PD knows no region there");
+    KEY_RANGE_HOLE("%1$s cannot be checked: PD knows no region there"),
+    PD_MEMBERS("the label also selects PD members, and it is %2$s");
 
     /** The causes that a planned change to async removes. */
     public static final List<Cause> NEEDING_ASYNC = List.of(DR_LAST_VOTER, DR_WOULD_SWITCH);
@@ -52,7 +54,7 @@ public enum Cause {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    String message(long count, String stores) {
+    public String message(long count, String stores) {
         String unit = this == KEY_RANGE_HOLE ? " key range" : " region";
         return String.format(Locale.ROOT, format, count + unit + (count == 1 ? "" : "s"), stores);
     }

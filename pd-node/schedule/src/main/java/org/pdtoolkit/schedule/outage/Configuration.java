@@ -66,7 +66,7 @@ final class Configuration {
             case CUT_OFF -> "cut off";
             case PEER_DOWN -> "peer down";
             case PEER_PENDING -> "peer pending";
-            case DOWN, LATE, UNKNOWN, MAINTENANCE, FULL, CATCHING_UP ->
+            case DOWN, STALLED, LATE, UNKNOWN, MAINTENANCE, FULL, CATCHING_UP ->
                     stores[index].assessment().voteObstacle().text();
         };
     }

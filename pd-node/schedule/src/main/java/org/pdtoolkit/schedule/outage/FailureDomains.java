@@ -21,7 +21,7 @@ import org.pdtoolkit.schedule.store.StoreInfo;
  * @param names the name of each store's domain, by store id
  * @param unlabeled the stores that lack the label and so belong to no known domain
  */
-record FailureDomains(String level, Map<Long, String> names, List<Long> unlabeled) {
+public record FailureDomains(String level, Map<Long, String> names, List<Long> unlabeled) {
     /** Labels that describe a store's purpose or hardware, not its location. */
     private static final Set<String> NOT_LOCATIONS =
             Set.of("engine", "engine_role", "specialuse", "exclusive", "disk", "disk_type");
@@ -39,11 +39,7 @@ record FailureDomains(String level, Map<Long, String> names, List<Long> unlabele
         present.removeIf(key -> NOT_LOCATIONS.contains(key) || key.startsWith("$"));
         List<FailureDomains> levels = new ArrayList<>();
         levels.add(by(FaultTolerance.STORE, stores, store -> Long.toUnsignedString(store.id())));
-        FailureDomains hosts = byLabel(FaultTolerance.HOST, stores, configured);
-        levels.add(
-                hosts.unlabeled.isEmpty()
-                        ? hosts
-                        : by(FaultTolerance.HOST, stores, FailureDomains::host));
+        levels.add(at(FaultTolerance.HOST, stores, configured));
         Set<String> keys = new LinkedHashSet<>();
         for (int i = configured.size() - 1; i >= 0; i--) {
             keys.add(configured.get(i));
@@ -59,6 +55,16 @@ record FailureDomains(String level, Map<Long, String> names, List<Long> unlabele
             }
         }
         return levels;
+    }
+
+    /** Groups servers by a label. Hosts come from the addresses unless all have that label. */
+    public static FailureDomains at(
+            String key, List<StoreInfo> servers, List<String> locationLabels) {
+        FailureDomains labeled =
+                byLabel(key, servers, locationLabels.stream().map(FailureDomains::lower).toList());
+        return key.equals(FaultTolerance.HOST) && !labeled.unlabeled.isEmpty()
+                ? by(key, servers, FailureDomains::host)
+                : labeled;
     }
 
     /** Returns the number of domains. */

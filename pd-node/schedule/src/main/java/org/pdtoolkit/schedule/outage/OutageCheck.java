@@ -398,8 +398,9 @@ public final class OutageCheck extends RegionSink {
         Tally tally = tally(cause);
         for (int i = 0; i < peers.size(); i++) {
             if (peers.votes(i)
-                    && peers.state(i) == blamed
-                    && (cause == Cause.NO_QUORUM || !stops(peers, i))) {
+                    && (cause == Cause.NO_QUORUM
+                            ? peers.state(i).compareTo(Availability.STALLED) <= 0
+                            : peers.state(i) == blamed && !stops(peers, i))) {
                 tally.stores.add(peers.store(i).id());
                 if (peers.store(i).assessment().is(StoreAssessment.State.UNREGISTERED)) {
                     unregistered.add(peers.store(i).id());

@@ -147,6 +147,14 @@ public record OutageVerdict(
         return new Example(example.region(), detail);
     }
 
+    /** Returns this verdict with another problem. */
+    public OutageVerdict withProblem(Problem problem) {
+        List<Problem> all = new ArrayList<>(problems);
+        all.add(problem);
+        return new OutageVerdict(
+                stores, regions, affected, all, unconfirmed, drState, needsAsync, warnings);
+    }
+
     /** Returns this verdict with another warning. */
     public OutageVerdict withWarning(String text) {
         List<String> all = new ArrayList<>(warnings);

@@ -40,6 +40,7 @@ record SiteReaction(Cause cause, Set<Long> stores) {
                 Availability state = Availability.of(store.assessment().voteObstacle());
                 if (stopping.contains(store.id())
                         || state == Availability.DOWN
+                        || state == Availability.STALLED
                         || state == Availability.MAINTENANCE) {
                     silent.add(store.id());
                 } else if (state == Availability.LATE || state == Availability.UNKNOWN) {

@@ -250,6 +250,7 @@ public final class Store {
                                         : unixMillis - info.startSeconds() * 1_000)
                         .slowScore(stats.slowScore())
                         .state(State.DOWN, stillDown(settings, now))
+                        .state(State.STALLED, stats.substitute())
                         .state(State.SLOW, evictedByTrend)
                         .state(State.CATCHING_UP, restarted)
                         .state(State.STOPPING, stats.stopping())

@@ -23,8 +23,9 @@ public final class StoreAssessment {
     /** After a start, TiKV sets is_busy for at most this long because of unapplied logs. */
     public static final long CATCH_UP_MILLIS = 300_000;
 
-    private static final long HEARTBEAT_MILLIS = 10_000;
+    static final long HEARTBEAT_MILLIS = 10_000;
     private static final long SLOW_SCORE = 80;
+    private static final long SLOW_SCORE_MAX = 100;
 
     /** TiKV's default {@code storage.reserve-space}, which it raises to 5% of the capacity. */
     private static final long RESERVED_BYTES = 5L << 30;
@@ -45,6 +46,11 @@ public final class StoreAssessment {
         DOWN("down"),
         /** This PD leader has waited 20 s for a heartbeat. PD shows the store as Disconnected. */
         SILENT("silent"),
+        /**
+         * The store's Raft loop hangs, and its last heartbeat was a substitute that TiKV sends from
+         * another thread for up to five minutes. Leaders report its peers as down only after ten.
+         */
+        STALLED("stalled"),
         /** The store has missed one heartbeat, and is not silent yet. */
         LATE("late"),
         /** This PD leader is new, and the store's first heartbeat to it is not overdue. */
@@ -102,9 +108,15 @@ public final class StoreAssessment {
     private static final int NO_VOTE =
             ABSENT
                     | mask(State.LATE, State.UNHEARD, State.MAINTENANCE, State.STOPPING)
-                    | mask(State.FULL, State.CATCHING_UP);
+                    | mask(State.STALLED, State.FULL, State.CATCHING_UP);
     private static final int NO_TARGET =
-            ABSENT | mask(State.LEAVING, State.MAINTENANCE, State.CATCHING_UP, State.BUSY);
+            ABSENT
+                    | mask(
+                            State.STALLED,
+                            State.LEAVING,
+                            State.MAINTENANCE,
+                            State.CATCHING_UP,
+                            State.BUSY);
     private static final int NO_PEER = NO_TARGET | mask(State.UNHEARD, State.LOW_SPACE);
     private static final int NO_LEADER = NO_TARGET | mask(State.UNHEARD, State.FULL, State.EVICTED);
 
@@ -143,6 +155,14 @@ public final class StoreAssessment {
      */
     public static Builder builder(StoreInfo info, Settings settings) {
         return new Builder(info, settings);
+    }
+
+    /**
+     * Returns whether a heartbeat has the flag and the score of a substitute. So may the heartbeat
+     * of a store that is only slow; {@link StoreStats#substitute} tells them apart.
+     */
+    public static boolean mayBeSubstitute(boolean busy, long slowScore) {
+        return busy && slowScore >= SLOW_SCORE_MAX;
     }
 
     /** Returns the assessment of a store of which PD has no record. */
@@ -198,14 +218,19 @@ public final class StoreAssessment {
         return (states & ABSENT) != 0;
     }
 
-    /** Like {@link #absent}, but false for an unregistered store that sends heartbeats. */
+    /**
+     * Returns whether the store's peers do no work: it is stalled, or {@link #absent} other than as
+     * an unregistered store that sends heartbeats.
+     */
     public boolean stopped() {
-        return is(State.UNREGISTERED) ? silentMillis > Store.DISCONNECTED_MILLIS : absent();
+        return is(State.UNREGISTERED)
+                ? silentMillis > Store.DISCONNECTED_MILLIS
+                : absent() || is(State.STALLED);
     }
 
-    /** Returns whether this PD leader knows that the store runs. */
+    /** Returns whether this PD leader knows that the store processes Raft messages. */
     public boolean connected() {
-        return !absent() && !is(State.UNHEARD);
+        return !absent() && !is(State.UNHEARD) && !is(State.STALLED);
     }
 
     /**

@@ -80,6 +80,15 @@ public record StoreStats(
                 SlowTrend.NONE);
     }
 
+    /**
+     * Returns whether TiKV sent this heartbeat in place of one that its Raft loop has missed. The
+     * interval of a substitute begins at the last regular heartbeat.
+     */
+    public boolean substitute() {
+        return StoreAssessment.mayBeSubstitute(busy, slowScore)
+                && intervalSeconds > StoreAssessment.HEARTBEAT_MILLIS / 1_000;
+    }
+
     public StoreStats with(StoreReadStats newReads) {
         return with(newReads, trend);
     }

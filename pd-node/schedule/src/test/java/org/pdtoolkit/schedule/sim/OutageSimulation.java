@@ -66,6 +66,10 @@ final class OutageSimulation {
 
     private long restarted;
     private long busyUntil;
+
+    /** Whether the store that fails to append has a hung Raft loop instead of a full disk. */
+    private boolean stalls;
+
     private Scheduling pd;
     private long ids = 1_000;
     private long now = 1_000_000;
@@ -165,6 +169,7 @@ final class OutageSimulation {
             // A disk fills slowly, so at least one heartbeat shows it.
             if (i == fills && i < steps - BEAT_STEPS) {
                 world.full.add(tikv.get(random.nextInt(tikv.size())));
+                stalls = fills % 2 == 0;
             }
             if (i == restarts) {
                 restart(tikv.get(random.nextInt(tikv.size())));
@@ -219,7 +224,8 @@ final class OutageSimulation {
     }
 
     private StoreStats stats(long store) {
-        long available = world.full.contains(store) ? GIB : 900 * GIB;
+        boolean stalled = stalls && world.full.contains(store);
+        long available = world.full.contains(store) && !stalled ? GIB : 900 * GIB;
         boolean busy = store == restarted && now < busyUntil;
         return new StoreStats(
                 1_000 * GIB,
@@ -228,9 +234,9 @@ final class OutageSimulation {
                 0,
                 0,
                 0,
-                busy,
+                busy || stalled,
                 false,
-                1,
+                stalled ? 100 : 1,
                 Map.of(),
                 0,
                 0,
@@ -238,7 +244,7 @@ final class OutageSimulation {
                 0,
                 0,
                 0,
-                10);
+                stalled ? 20 : 10);
     }
 
     private long anyStore() {

@@ -28,6 +28,7 @@ class StoreAssessmentTest {
         "TOMBSTONE, false, false, false",
         "DOWN, false, false, false",
         "SILENT, false, false, false",
+        "STALLED, false, false, false",
         "LATE, false, true, true",
         "UNHEARD, false, false, false",
         "LEAVING, true, false, false",
@@ -82,6 +83,46 @@ class StoreAssessmentTest {
         assertEquals(List.of(State.CATCHING_UP), started.states());
         assertEquals(OptionalLong.of(190_000), started.endsWithinMillis(State.CATCHING_UP));
         assertNull(store().busy(true, 6 * MINUTE).build().voteObstacle());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, 100, 11, 86400, STALLED",
+        "true, 100, 300, 86400, STALLED",
+        // A region's heartbeat could overrule CATCHING_UP.
+        "true, 100, 20, 60, STALLED",
+        "true, 100, 10, 86400,",
+        "false, 100, 120, 86400,",
+        "true, 1, 120, 86400,",
+        // The interval of the first heartbeat after a start begins at 0.
+        "true, 1, 1700000000, 10, CATCHING_UP"
+    })
+    void onlyASubstituteHeartbeatTakesTheVoteOfABusyStore(
+            boolean busy, long score, long interval, long uptime, State obstacle) {
+        Store store =
+                new Store(
+                        new StoreInfo(
+                                1,
+                                "",
+                                "",
+                                "",
+                                "",
+                                "",
+                                "",
+                                Map.of(),
+                                NodeState.SERVING,
+                                false,
+                                7,
+                                0));
+        store.heartbeat(
+                new StoreStats(
+                        0, 0, 0, 0, 0, 0, busy, false, score, Map.of(), 0, 0, 0, 0, 0, 0, interval),
+                0);
+        StoreAssessment known = store.assess(Settings.DEFAULTS, 0, (7 + uptime) * 1_000, 0);
+        assertEquals(obstacle, known.voteObstacle());
+        assertEquals(obstacle == State.STALLED, known.stopped());
+        assertEquals(obstacle != State.STALLED, known.connected());
+        assertFalse(known.absent(), "its leaders must still be evicted");
     }
 
     @Test

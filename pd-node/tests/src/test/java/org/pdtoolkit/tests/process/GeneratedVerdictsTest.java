@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.tests.process.VerdictTrial.Incident;
 import org.pdtoolkit.tests.support.Seeds;
@@ -39,6 +40,13 @@ class GeneratedVerdictsTest {
     @CsvSource({"1, false, STALLED_PEER FORBIDDEN_STORE", "2, true, TIFLASH_RESTART ALL_TIKV_STOP"})
     void noVerdictIsFalse(long seed, boolean tiflash, String incidents) throws IOException {
         run(seed, tiflash, Stream.of(incidents.split(" ", -1)).map(Incident::valueOf).toList());
+    }
+
+    @Tag("release")
+    @ParameterizedTest
+    @EnumSource(names = {"REELECTION", "ONE_STORE_STALLS", "TWO_STORES_STALL"})
+    void noVerdictIsFalseAfterASlowIncident(Incident incident) throws IOException {
+        run(4, false, List.of(incident));
     }
 
     static LongStream seeds() {

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Function;
 import org.pdtoolkit.tests.support.Ports;
 
 /**
@@ -28,6 +29,7 @@ public final class HostedCluster extends LocalCluster {
     private final ClusterLayout layout;
     private final Path directory;
     private final List<String> flags;
+    private Function<String, List<String>> ownFlags = name -> List.of();
     private final Map<String, MemberHost> members = new LinkedHashMap<>();
 
     /** Creates the members pd1, pd2 and so on, without starting them. */
@@ -57,12 +59,19 @@ public final class HostedCluster extends LocalCluster {
         this.flags = flags;
     }
 
+    /** Gives each member further flags, by its name. Call this before {@link #start}. */
+    public HostedCluster withMemberFlags(Function<String, List<String>> byName) {
+        ownFlags = byName;
+        return this;
+    }
+
     @Override
     public void start() {
         try {
             for (String name : layout.names()) {
                 List<String> arguments = new ArrayList<>(flags);
                 arguments.addAll(layout.flags(name, directory.resolve(name)));
+                arguments.addAll(ownFlags.apply(name));
                 MemberHost host = takeHost();
                 host.start(arguments);
                 members.put(name, host);

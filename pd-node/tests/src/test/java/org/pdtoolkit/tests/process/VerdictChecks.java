@@ -117,6 +117,10 @@ final class VerdictChecks {
         // After a failover, a stopped store is known to be silent only after 20 s.
         yes(doctor, doctor.says("regions ok"), "every region has a quorum", VerdictChecks::serves);
         yes(doctor, doctor.says("replicas ok"), "all replicas are there", t -> t.all(t::isSound));
+        doctor.implies(
+                doctor.says("survives any \\d store"),
+                "any store can fail",
+                t -> t.tikv().stream().allMatch(t::canStop));
         doctor.implies(doctor.says("PD is repairing"), "PD repairs them", t -> t.all(t::heals));
         doctor.implies(
                 calm && doctor.says("(stores|regions|holes) FAILED"), "an outage", t -> false);

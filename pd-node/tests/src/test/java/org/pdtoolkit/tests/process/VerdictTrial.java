@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -35,7 +37,10 @@ final class VerdictTrial implements AutoCloseable {
         FORBIDDEN_STORE,
         MORE_REPLICAS,
         DRAIN,
+        REELECTION,
         TIFLASH_RESTART,
+        ONE_STORE_STALLS,
+        TWO_STORES_STALL,
         ONE_STORE_STOPS,
         TWO_STORES_STOP,
         ALL_TIKV_STOP
@@ -45,6 +50,7 @@ final class VerdictTrial implements AutoCloseable {
             Pattern.compile("pdctl (operator add [a-z-]+( \\d+)+)");
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final int ROUNDS = 3;
+    private static final Duration STALL_EVIDENCE = Duration.ofSeconds(13);
     private static final String RULE =
             """
             {"group_id":"pd","id":"default","role":"voter","count":%d,
@@ -115,6 +121,9 @@ final class VerdictTrial implements AutoCloseable {
             case FORBIDDEN_STORE -> forbid(tikv.get(victim).id());
             case MORE_REPLICAS -> raiseReplicas();
             case DRAIN -> drain(tikv.get(victim).id());
+            case REELECTION -> reelectWhileHibernated();
+            case ONE_STORE_STALLS -> stall(tikv.subList(victim, victim + 1));
+            case TWO_STORES_STALL -> stall(tikv.subList(victim, victim + 2));
             case TIFLASH_RESTART -> restartTiflash();
             case ONE_STORE_STOPS -> stop(tikv.subList(victim, victim + 1));
             case TWO_STORES_STOP -> stop(tikv.subList(victim, victim + 2));
@@ -204,6 +213,52 @@ final class VerdictTrial implements AutoCloseable {
         for (StoreState store : victims) {
             Files.delete(file.apply(store));
         }
+    }
+
+    /** Nothing but the heartbeats' interval shows the stall, once it exceeds TiKV's usual 10 s. */
+    private void stall(List<StoreState> victims) throws IOException {
+        Function<StoreState, Path> file =
+                store -> directory.resolve("store-" + store.number() + ".stalled");
+        for (StoreState store : victims) {
+            Files.createFile(file.apply(store));
+        }
+        long evident = System.nanoTime() + STALL_EVIDENCE.toNanos();
+        Await.until("the substitute heartbeats", () -> System.nanoTime() - evident > 0);
+        judge(false);
+        for (StoreState store : victims) {
+            Files.delete(file.apply(store));
+        }
+    }
+
+    private void reelectWhileHibernated() throws IOException {
+        Path hibernate = Files.createFile(directory.resolve("hibernate"));
+        reelect(cluster);
+        awaitWell(true);
+        Files.delete(hibernate);
+    }
+
+    /** Deletes the leader's key, so that the same member wins a new term at once. */
+    static void reelect(HostedCluster cluster) {
+        String leader = cluster.awaitLeader(Await.LIMIT);
+        String url = cluster.clientUrl(leader);
+        String id =
+                TestHttp.plain()
+                        .get(url + "/pd/api/v1/cluster")
+                        .body()
+                        .replaceAll("(?s).*\"id\": ?(\\d+).*", "$1");
+        String key =
+                "{\"key\":\"%s\"}"
+                        .formatted(
+                                Base64.getEncoder()
+                                        .encodeToString(
+                                                ("/pd/" + id + "/leader")
+                                                        .getBytes(StandardCharsets.UTF_8)));
+        String outcome = TestHttp.plain().outcome("POST", url + "/v3/kv/deleterange", key);
+        assertTrue(outcome.startsWith("200"), outcome);
+        Await.until(
+                "the new term",
+                () -> TestHttp.plain().outcome("POST", url + "/v3/kv/range", key).contains("kvs"));
+        assertEquals(leader, cluster.awaitLeader(Await.LIMIT));
     }
 
     private void setVoters(int count) {

@@ -46,13 +46,14 @@ public record RegionQuorum(
         return read(client, StoreLiveness.read(client));
     }
 
-    /** Reads the regions of the dead stores. */
+    /** Reads the regions of the dead and the stalled stores. */
     public static RegionQuorum read(PdClient client, StoreLiveness stores) {
         List<Long> scanned = new ArrayList<>();
         Tally all = new Tally();
         List<Long> dead =
                 stores.states().keySet().stream()
-                        .filter(id -> stores.dead(id) && stores.get(id).regionCount() > 0)
+                        .filter(id -> stores.dead(id) || stores.stopped(id))
+                        .filter(id -> stores.get(id).regionCount() > 0)
                         .toList();
         for (long store : dead) {
             String id = Long.toUnsignedString(store);

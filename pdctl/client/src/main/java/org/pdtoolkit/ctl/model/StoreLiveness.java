@@ -37,6 +37,11 @@ public record StoreLiveness(
                     + " restart the stores one by one with the present client URLs in --pd. If it"
                     + " does not, start the stores. Delete no store";
 
+    /** What to do about the {@link #stalled} stores. */
+    public static final String STALLED_STEP =
+            "check the disk and TiKV's log there, and restart TiKV if it does not recover. Stop no"
+                    + " other store meanwhile";
+
     /** PD calls a store disconnected after this time without a heartbeat. */
     private static final long SILENT_MILLIS = Store.DISCONNECTED_MILLIS;
 
@@ -160,9 +165,14 @@ public record StoreLiveness(
                 .toList();
     }
 
-    /** Like {@link #dead}, but false for an unregistered store that sends heartbeats. */
+    /** Returns the stores that send heartbeats although their Raft loop hangs. */
+    public List<Long> stalled() {
+        return in(State.LIVE).stream().filter(this::stopped).toList();
+    }
+
+    /** Like {@link StoreAssessment#stopped}, for a store id. */
     public boolean stopped(long store) {
-        return dead(store) && !unregistered.connected().contains(store);
+        return dead(store) ? !unregistered.connected().contains(store) : get(store).isStalled();
     }
 
     /** Returns the time of the newest heartbeat of a live store, or 0 if there is none. */

@@ -200,12 +200,20 @@ public record StoreStatus(Object item) {
         return StoreInfo.of(id(), address(), labels).withState(state);
     }
 
+    /** Returns whether the store's Raft loop hangs, or may hang if the server does not say. */
+    boolean isStalled() {
+        return Json.field(status(), "is_stalled") == null
+                ? StoreAssessment.mayBeSubstitute(isBusy(), (long) figure("slow_score", 0))
+                : Fields.flag(status(), "is_stalled");
+    }
+
     /** Adds what the store has reported about itself to an assessment. */
     StoreAssessment.Builder facts(Settings settings) {
         return StoreAssessment.builder(info(), settings)
                 .space(bytes("capacity"), bytes("available"), (int) regionCount())
                 .busy(isBusy(), lastHeartbeatMillis() - startTime() * 1_000)
                 .slowScore((long) figure("slow_score", 0))
+                .state(StoreAssessment.State.STALLED, isStalled())
                 .state(StoreAssessment.State.EVICTED, refusesLeaders());
     }
 

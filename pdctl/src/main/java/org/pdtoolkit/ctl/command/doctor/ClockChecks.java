@@ -38,6 +38,8 @@ final class ClockChecks {
         // The gap of the TSO means nothing while it is unclear which clock is right.
         if (clocksAgree) {
             report.attempt(TIMESTAMPS, this::timestamps);
+        } else {
+            report.blockedBy(CLOCK, List.of(TIMESTAMPS));
         }
     }
 

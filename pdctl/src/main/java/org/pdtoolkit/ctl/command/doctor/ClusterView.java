@@ -18,6 +18,7 @@ import org.pdtoolkit.ctl.client.Endpoint;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
+import org.pdtoolkit.ctl.model.ClusterHealth;
 import org.pdtoolkit.ctl.model.Fields;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -47,6 +48,7 @@ final class ClusterView {
     private final Map<String, Object> responses = new HashMap<>();
     private Map<MemberStates.Member, Reply<Metrics>> metrics;
     private ServerProgram program;
+    private ClusterHealth health;
 
     /**
      * The outcome of a request to one member.
@@ -184,6 +186,14 @@ final class ClusterView {
 
     MemberStates states() {
         return states;
+    }
+
+    /** Returns the members' states together with what they say of each other. */
+    ClusterHealth health() {
+        if (health == null) {
+            health = ClusterHealth.of(connection, states);
+        }
+        return health;
     }
 
     /** Returns whether a PD leader serves requests. */

@@ -24,6 +24,10 @@ final class FailureChecks {
     static final Duration RECENT = Duration.ofHours(1);
 
     private static final String LOG = "log";
+
+    /** The checks that read the same response as {@link #ERRORS}. */
+    static final List<String> DEPENDENTS = List.of(RECORDS, LOG);
+
     static final long LOG_BLOCKED_MILLIS_MAX = 5_000;
     private static final int RECORDS_SHOWN_MAX = 10;
 
@@ -53,6 +57,7 @@ final class FailureChecks {
                 log(entry.getKey().name(), Json.field(failures, "log"));
             } else if (!failure.isMissing()) {
                 report.notChecked(ERRORS, failure);
+                report.blockedBy(ERRORS, DEPENDENTS);
             } else {
                 lacking = true;
             }
@@ -60,6 +65,7 @@ final class FailureChecks {
         if (lacking) {
             cluster.notReported(
                     report, ERRORS, "internal errors", "search each member's log for ERROR");
+            report.blockedBy(ERRORS, DEPENDENTS);
         }
         if (responses > 0 && report.size() == before) {
             // Only the leader reads the stored records.

@@ -81,6 +81,9 @@ final class HostChecks {
                                         "allow this client to read /metrics");
                             }
                         });
+        if (cluster.metrics().size() < cluster.metricResponses().size()) {
+            report.blockedBy("metrics", List.of(DISK, "swap", HEAP, PAUSES, "data-dir", "quota"));
+        }
     }
 
     private void fsync() {

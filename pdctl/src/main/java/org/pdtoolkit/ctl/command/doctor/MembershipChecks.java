@@ -45,7 +45,7 @@ final class MembershipChecks {
         this.commands = commands;
         this.report = report;
         states = cluster.states();
-        health = ClusterHealth.of(cluster.connection(), states);
+        health = cluster.health();
     }
 
     void run() {
@@ -57,6 +57,8 @@ final class MembershipChecks {
         if (cluster.hasLeader()) {
             report.attempt("priorities", this::priorities);
             report.attempt("versions", this::versions);
+        } else {
+            report.blockedBy(QUORUM, List.of("priorities", "versions"));
         }
     }
 

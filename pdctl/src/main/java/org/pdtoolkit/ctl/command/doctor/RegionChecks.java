@@ -83,6 +83,7 @@ final class RegionChecks {
                             + ", such as "
                             + Long.toUnsignedString(quorum.examples().get(0))
                             + ": too many voters are on the dead "
+                            + (stores.stalled().isEmpty() ? "" : "or stalled ")
                             + failed
                             + "; reads and writes fail",
                     "start "
@@ -109,7 +110,11 @@ final class RegionChecks {
         List<String> wrong = new ArrayList<>();
         long onDeadStores = quorum.lost() + quorum.degraded();
         if (onDeadStores > 0) {
-            wrong.add(onDeadStores + " with a peer on a dead store");
+            wrong.add(
+                    onDeadStores
+                            + " with a peer on a dead"
+                            + (stores.stalled().isEmpty() ? "" : " or stalled")
+                            + " store");
         }
         List<Long> examples = new ArrayList<>();
         for (String kind : List.of("miss-peer", "down-peer", "pending-peer")) {
@@ -308,7 +313,9 @@ final class RegionChecks {
 
     /** Reports a failure that may mean lost data, unless PD itself keeps the stores out. */
     private void failedOrLost(String check, String finding, String step) {
-        if (stores.lockedOut().isEmpty()) {
+        if (!stores.stalled().isEmpty()) {
+            report.failed(check, finding, FOLLOW_STORES);
+        } else if (stores.lockedOut().isEmpty()) {
             report.failed(check, finding, step, commands.pdctl("recover"));
         } else {
             report.failed(

@@ -87,7 +87,10 @@ record SiteChecks(
                 cluster.client(),
                 region -> {
                     List<Peer> peers = region.peers();
-                    IntPredicate runs = i -> !stores.dead(peers.get(i).storeId());
+                    IntPredicate runs =
+                            i ->
+                                    !stores.dead(peers.get(i).storeId())
+                                            && !stores.stopped(peers.get(i).storeId());
                     IntPredicate reached = runs.and(i -> !mode.cutsOff(peers.get(i).storeId()));
                     if (!mode.inBothSites(peers, sites)) {
                         oneSite.accept(region.id());

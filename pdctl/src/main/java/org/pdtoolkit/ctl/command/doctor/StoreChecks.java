@@ -190,8 +190,17 @@ final class StoreChecks {
         if (!silent.isEmpty()) {
             reportSilent(silent, regionsHaveQuorum);
         }
+        if (!stores.stalled().isEmpty()) {
+            report.failed(
+                    STORES,
+                    Words.stores(stores.stalled())
+                            + ": stalled, with is_busy and a slow score of 100; peers there do"
+                            + " not vote",
+                    StoreLiveness.STALLED_STEP);
+        }
         List<Long> returning =
                 staying(State.LIVE).stream()
+                        .filter(id -> !stores.stopped(id))
                         .filter(id -> stores.assess(id).is(StoreAssessment.State.CATCHING_UP))
                         .toList();
         if (!returning.isEmpty()) {

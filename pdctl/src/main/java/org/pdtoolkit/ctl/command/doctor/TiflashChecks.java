@@ -26,7 +26,7 @@ final class TiflashChecks {
                 stores.states().keySet().stream()
                         .filter(id -> stores.get(id).info().kind().holdsTiflashReplicas())
                         .toList();
-        List<Long> dead = all.stream().filter(stores::dead).toList();
+        List<Long> dead = all.stream().filter(id -> stores.dead(id) || stores.stopped(id)).toList();
 
         String path = "config/rules" + (cluster.connection().isOffline() ? "" : "/group/tiflash");
         boolean ruled = ClusterConfig.placementRulesEnabled(cluster.replication());

@@ -9,7 +9,9 @@ import java.util.function.Consumer;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.ClusterConfig;
+import org.pdtoolkit.ctl.model.ClusterTolerance;
 import org.pdtoolkit.ctl.model.Fields;
+import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.Outages;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.text.Words;
@@ -19,7 +21,7 @@ import org.pdtoolkit.schedule.outage.FaultTolerance.Level;
 /** States the fault tolerance, and warns if the stores and their labels allow a better one. */
 final class ToleranceChecks {
     static final String TOLERANCE = "tolerance";
-    private static final String LABELS = "labels";
+    static final String LABELS = "labels";
 
     /** With fewer domains, one of them always holds half or more of a region's voters. */
     static final int DOMAINS_MIN = 3;
@@ -52,7 +54,9 @@ final class ToleranceChecks {
     }
 
     private void state(FaultTolerance tolerance) {
-        String summary = tolerance.summary();
+        List<Member> members = cluster.health().members();
+        ClusterTolerance withPd = ClusterTolerance.read(cluster.client(), tolerance, members);
+        String summary = withPd.summary();
         Level misplaced = null;
         boolean anyStoreIsCritical = false;
         for (Level level : tolerance.levels()) {
@@ -62,14 +66,25 @@ final class ToleranceChecks {
                 misplaced = level;
             }
         }
-        List<Long> silent = stores.tikvIn(StoreLiveness.State.SILENT);
-        if (tolerance.unavailable() > 0 || (anyStoreIsCritical && !silent.isEmpty())) {
+        boolean failed =
+                !stores.tikvIn(StoreLiveness.State.SILENT).isEmpty() || !stores.stalled().isEmpty();
+        if (tolerance.unavailable() > 0 || (anyStoreIsCritical && failed)) {
             report.warning(
                     TOLERANCE,
                     summary,
                     "stop no other store until the dead stores are back or replaced");
         } else if (misplaced != null) {
             misplaced(summary, misplaced.name(), tolerance.levels());
+        } else if (!withPd.limitedAt().isEmpty()) {
+            report.warning(
+                    TOLERANCE,
+                    summary,
+                    members.stream().allMatch(member -> member.problem().isEmpty())
+                            ? "no transaction starts without PD: place three or more members"
+                                    + " so that no "
+                                    + withPd.limitedAt()
+                                    + " has half of them or more; see 'pdctl member add'"
+                            : "follow the steps of the checks quorum and members");
         } else if (!tolerance.complete()) {
             report.warning(TOLERANCE, summary, "run doctor again in a minute");
         } else {

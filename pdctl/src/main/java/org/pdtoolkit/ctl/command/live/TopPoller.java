@@ -115,7 +115,8 @@ final class TopPoller {
         assess(state);
         known = members(state);
         List<Alert> alerts = new ArrayList<>();
-        for (MemberStates.Member member : health.map(ClusterHealth::members).orElse(List.of())) {
+        List<MemberStates.Member> members = health.map(ClusterHealth::members).orElse(List.of());
+        for (MemberStates.Member member : members) {
             if (member.responds() && !member.problem().isEmpty()) {
                 alerts.add(new Alert(false, member.label() + ": " + member.problem()));
             }
@@ -144,7 +145,14 @@ final class TopPoller {
             alerts.add(new Alert(false, rerouted));
         }
         return new TopSample(
-                now(), state, null, known, rate, alerts, evicted, sites + tolerance.line(state));
+                now(),
+                state,
+                null,
+                known,
+                rate,
+                alerts,
+                evicted,
+                sites + tolerance.line(state, members));
     }
 
     private static LocalTime now() {
@@ -189,6 +197,9 @@ final class TopPoller {
         RegionQuorum quorum = RegionQuorum.read(client, stores);
         if (quorum.lost() > 0) {
             alerts.add(new Alert(true, SchedulingWaits.noQuorum(quorum) + "; run 'pdctl recover'"));
+        }
+        if (!stores.stalled().isEmpty()) {
+            alerts.add(new Alert(true, "Raft has stalled on " + Words.stores(stores.stalled())));
         }
         List<SchedulingBlock> blocks =
                 SchedulingStops.blocksInSettings(client, TemporarySettings.read(client));

@@ -2,16 +2,19 @@ package org.pdtoolkit.ctl.command.live;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.ClusterState;
+import org.pdtoolkit.ctl.model.ClusterTolerance;
+import org.pdtoolkit.ctl.model.MemberStates.Member;
 import org.pdtoolkit.ctl.model.Outages;
 import org.pdtoolkit.schedule.outage.FaultTolerance;
 
 /**
  * The fault tolerance line of {@code top}. Computing it scans all regions, so the line is cached
- * until a store changes its state or the line expires. Not thread-safe.
+ * until a store or member changes its state or the line expires. Not thread-safe.
  */
 final class TopTolerance {
     private static final Duration KEEP_MIN = Duration.ofSeconds(10);
@@ -23,7 +26,7 @@ final class TopTolerance {
     private static final long DOWNLOAD_REGIONS_MAX = 100_000;
 
     private final PdClient client;
-    private List<String> storeStates = List.of();
+    private List<String> knownStates = List.of();
     private long expiresNanos;
     private String line = "";
 
@@ -32,20 +35,27 @@ final class TopTolerance {
     }
 
     /** Returns the line, or an empty string if the cluster has no stores. */
-    String line(ClusterState state) {
+    String line(ClusterState state, List<Member> members) {
         List<String> states =
-                state.stores().stream().map(store -> store.id() + store.state()).sorted().toList();
+                Stream.concat(
+                                state.stores().stream().map(store -> store.id() + store.state()),
+                                members.stream().map(member -> member.id() + member.healthy()))
+                        .sorted()
+                        .toList();
         long start = System.nanoTime();
-        if (!states.equals(storeStates) || start - expiresNanos >= 0) {
-            line = states.isEmpty() ? "" : "fault tolerance: " + read(state.regions());
+        if (!states.equals(knownStates) || start - expiresNanos >= 0) {
+            line =
+                    state.stores().isEmpty()
+                            ? ""
+                            : "fault tolerance: " + read(state.regions(), members);
             long end = System.nanoTime();
             expiresNanos = end + Math.max(KEEP_MIN.toNanos(), KEEP_FACTOR * (end - start));
-            storeStates = states;
+            knownStates = states;
         }
         return line;
     }
 
-    private String read(long regions) {
+    private String read(long regions, List<Member> members) {
         try {
             Outages outages = new Outages(client);
             FaultTolerance tolerance =
@@ -54,7 +64,7 @@ final class TopTolerance {
                             : outages.tolerance();
             return tolerance == null
                     ? "not checked for so many regions; run 'pdctl doctor'"
-                    : tolerance.summary();
+                    : ClusterTolerance.read(client, tolerance, members).summary();
         } catch (CtlException e) {
             Cancellation.check();
             return "not checked: " + e.getMessage();

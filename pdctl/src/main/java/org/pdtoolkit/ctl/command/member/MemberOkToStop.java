@@ -31,7 +31,7 @@ import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
 
 /** {@code member ok-to-stop}: checks that PD keeps its quorum if some members stop. */
-final class MemberOkToStop implements TableView {
+public final class MemberOkToStop implements TableView {
     private static final String EXAMPLE = "pdctl member ok-to-stop pd1";
     private static final String HEALTHY = "healthy";
 
@@ -94,19 +94,7 @@ final class MemberOkToStop implements TableView {
                 throw LeaderTransfer.unknownMember(name, new Members("", known, "", ""));
             }
         }
-        Connection connection = call.settings().connection();
-        MemberOkToStop check =
-                Poller.until(
-                        call.client(),
-                        connection.isOffline() ? Duration.ZERO : REDIAL,
-                        POLL_MILLIS,
-                        () ->
-                                new MemberOkToStop(
-                                        states,
-                                        PeerLinks.read(connection, states.reachable()),
-                                        call.arguments()),
-                        latest -> !latest.isSplit());
-        check.readTlsFiles(call);
+        MemberOkToStop check = read(call, states, call.arguments());
         call.show(check);
         List<Member> unknown =
                 check.staying().stream()
@@ -124,6 +112,24 @@ final class MemberOkToStop implements TableView {
                             + " is the leader; to avoid an election, first run 'pdctl member leader"
                             + " transfer NAME'");
         }
+    }
+
+    /** Checks whether the named members may stop together. */
+    public static MemberOkToStop read(Invocation call, MemberStates states, List<String> names) {
+        Connection connection = call.settings().connection();
+        MemberOkToStop check =
+                Poller.until(
+                        call.client(),
+                        connection.isOffline() ? Duration.ZERO : REDIAL,
+                        POLL_MILLIS,
+                        () ->
+                                new MemberOkToStop(
+                                        states,
+                                        PeerLinks.read(connection, states.reachable()),
+                                        names),
+                        latest -> !latest.isSplit());
+        check.readTlsFiles(call);
+        return check;
     }
 
     private void readTlsFiles(Invocation call) {
@@ -212,7 +218,7 @@ final class MemberOkToStop implements TableView {
                                                 < quorum());
     }
 
-    boolean safe() {
+    public boolean safe() {
         return onlyCopy().isEmpty()
                 && unusableFiles.isEmpty()
                 && keepsQuorum()
@@ -235,7 +241,7 @@ final class MemberOkToStop implements TableView {
                 .toList();
     }
 
-    String message() {
+    public String message() {
         String subject = (safe() ? "ok" : "not ok") + " to stop " + String.join(", ", names);
         if (onlyCopy().isPresent()) {
             return "%s: the storage of %s is damaged, and its memory may hold the only copy"

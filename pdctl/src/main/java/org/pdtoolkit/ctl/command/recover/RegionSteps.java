@@ -17,6 +17,7 @@ import org.pdtoolkit.ctl.model.RegionQuorum;
 import org.pdtoolkit.ctl.model.StoreLiveness;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.model.UnregisteredStores;
+import org.pdtoolkit.ctl.text.Words;
 
 /**
  * Plans the recovery of regions without a quorum, and checks its result.
@@ -86,6 +87,9 @@ record RegionSteps(
                     shell.pdctl("member"));
             return;
         }
+        if (restartStalled(plan)) {
+            return;
+        }
         RegionVerdict verdict = RegionVerdict.decide(facts());
         if (quorum.stores().tikvIn(StoreLiveness.State.LIVE).isEmpty()) {
             // Only a TiKV store can lead a recovered region.
@@ -126,6 +130,28 @@ record RegionSteps(
                 }
             }
         }
+    }
+
+    /**
+     * Adds the step for stalled stores, if regions are unavailable. Unsafe recovery would wait for
+     * the reports of these stores, and cannot remove them while they send heartbeats.
+     */
+    private boolean restartStalled(Plan plan) {
+        List<Long> stalled = quorum.stores().stalled();
+        if (stalled.isEmpty()
+                || quorum.lost() + holes == 0
+                || progress.state() == RecoveryProgress.State.RUNNING) {
+            return false;
+        }
+        plan.found(Situation.REGION_QUORUM_LOST, lostText());
+        plan.step(
+                State.NEXT,
+                "Raft has stalled on "
+                        + Words.stores(stalled)
+                        + ". To lose nothing, "
+                        + StoreLiveness.STALLED_STEP
+                        + ".");
+        return true;
     }
 
     private void runAgain(Plan plan, ShellCommands shell, RegionVerdict verdict) {

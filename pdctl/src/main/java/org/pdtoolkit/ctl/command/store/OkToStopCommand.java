@@ -41,11 +41,15 @@ final class OkToStopCommand {
                 .about(
                         "Exits with 0 if the stores may stop together. Otherwise names the regions"
                                 + " and the cause, and exits with 7. Reserves nothing.",
-                        "Down and pending peers do not count, nor do stores that are silent, full,"
+                        "Down and pending peers do not count, nor do stores that are silent,"
+                                + " stalled, full,"
                                 + " catching up or in maintenance (on pd-server, also evicted)."
                                 + " Witnesses, TiFlash, dr-auto-sync and running operators are"
                                 + " checked. Any region that lacks a quorum or a heartbeat means"
                                 + " no.",
+                        "--label also selects the PD members with that label, and checks them as"
+                                + " 'member ok-to-stop' does. A warning names the members that"
+                                + " publish no such label.",
                         "PD shows a failed store as Up for 20 s, so a yes waits up to 15 s for a"
                                 + " new heartbeat of each other store. If the PD leader has not yet"
                                 + " heard from a store or a region, as after an election, the"
@@ -61,10 +65,11 @@ final class OkToStopCommand {
                         .onProgress(call::note)
                         .acceptingUnknownTiflash(StoreSelection.acceptsUnknownTiflash(call));
         Cause[] accepted = StoreSelection.accepted(call);
-        OutageVerdict verdict =
+        OutageVerdict ofStores =
                 call.flag(NO_WAIT)
                         ? outages.okToStopNow(stores, accepted)
                         : outages.okToStop(stores, accepted);
+        OutageVerdict verdict = LabeledMembers.addTo(ofStores, call);
         call.show(new VerdictView(verdict));
         verdict.warnings().forEach(text -> call.session().console().note("warning: " + text));
         if (call.settings().connection().isOffline()) {
@@ -75,8 +80,11 @@ final class OkToStopCommand {
         }
         if (!verdict.safe()) {
             String tables =
-                    Cancellation.orElse(
-                            () -> call.names().tablesIn(() -> outages.endangered(verdict)), "");
+                    ofStores.safe()
+                            ? ""
+                            : Cancellation.orElse(
+                                    () -> call.names().tablesIn(() -> outages.endangered(ofStores)),
+                                    "");
             if (!tables.isEmpty()) {
                 call.note("affected tables: " + tables);
             }
@@ -127,7 +135,8 @@ final class OkToStopCommand {
         String others = OutageVerdict.storeNames(problem.stores());
         return switch (cause) {
             case NO_SUCH_STORE -> "'pdctl store' lists the stores";
-            case NO_QUORUM -> "start " + others + " first; if that fails, run 'pdctl recover'";
+            case NO_QUORUM ->
+                    "start or restart " + others + " first; if that fails, run 'pdctl recover'";
             case MAJORITY, WITNESS ->
                     stopping > 1
                             ? "stop fewer stores; 'pdctl doctor' shows the fault tolerance"
@@ -136,7 +145,7 @@ final class OkToStopCommand {
                     "try again when the operators have finished; see 'pdctl operator show'";
             case STORE_DOWN ->
                     "start " + others + " first, or wait until PD has replaced the peers";
-            case STORE_SILENT, DOWN_PEER -> "check " + others + ", and try again";
+            case STORE_STALLED, STORE_SILENT, DOWN_PEER -> "check " + others + ", and try again";
             case MAINTENANCE -> "end the maintenance or leader eviction of " + others + " first";
             case STORE_FULL -> "free disk space on " + others + " first";
             case STORE_CATCHING_UP -> "try again in a minute; catching up takes at most five";
@@ -160,6 +169,9 @@ final class OkToStopCommand {
                             + others
                             + " takes queries, or pass "
                             + StoreSelection.ALLOW_TIFLASH;
+            case PD_MEMBERS ->
+                    "'pdctl member ok-to-stop' with these names shows the next step; to check"
+                            + " only the stores, give their ids";
             case STORE_UNKNOWN, NOT_REPORTED, KEY_RANGE_HOLE ->
                     "try again in a minute; if nothing changes, run 'pdctl doctor'";
         };
@@ -203,7 +215,9 @@ final class OkToStopCommand {
                                     cause,
                                     example.detail()));
                 }
-                if (problem.count() > shown) {
+                if (problem.is(Cause.PD_MEMBERS)) {
+                    rows.add(List.of("-", cause, problem.message()));
+                } else if (problem.count() > shown) {
                     String more = (problem.count() - shown) + " more; -o json lists up to 100";
                     rows.add(List.of("...", cause, more));
                 }

@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.command.doctor;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -15,6 +16,11 @@ public final class CheckDescriptions {
     private final Map<String, String> byName = new LinkedHashMap<>();
 
     private CheckDescriptions() {}
+
+    /** Returns the names that {@code --check} and {@code --skip} accept. */
+    public static List<String> selectable() {
+        return CheckSelection.ALL;
+    }
 
     /** Returns the description of each check by its name. */
     public static Map<String, String> all() {
@@ -124,9 +130,11 @@ public final class CheckDescriptions {
         add("ids", "Fails if an id that is in use is above those that PD has reserved.");
         add(
                 "tolerance",
-                "States which failures the regions survive. Warns if dead stores leave no"
-                        + " margin, or if half or more of a region's voters share a location"
-                        + " although there are %d or more locations.",
+                "States which failures the regions and PD's quorum survive. Warns if dead stores"
+                        + " leave no"
+                        + " margin, if half or more of a region's voters share a location"
+                        + " although there are %d or more locations, or if only PD would not"
+                        + " survive the loss of a location.",
                 ToleranceChecks.DOMAINS_MIN);
         add(
                 "labels",
@@ -137,7 +145,7 @@ public final class CheckDescriptions {
     private void stores() {
         add(
                 "stores",
-                "Fails if a store is unregistered or sends no heartbeats, and gives the"
+                "Fails if a store is unregistered, is stalled or sends no heartbeats, and gives the"
                         + " reason if PD refuses it. Warns if such a store is in maintenance, if a"
                         + " store is catching up after a restart, or if PD has refused another"
                         + " store in the last ten minutes.");

@@ -6,10 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.cluster.store.StoreHeartbeats;
 import org.pdtoolkit.cluster.store.StoreStatus;
 import org.pdtoolkit.pdapi.http.ClusterEndpoints;
 import org.pdtoolkit.schedule.recovery.UnregisteredStores;
 import org.pdtoolkit.schedule.store.RefusedStores;
+import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.units.ByteSize;
 import org.pdtoolkit.units.GoDuration;
 import org.pdtoolkit.wire.metapb.Store;
@@ -128,6 +130,10 @@ final class StoreJson {
         put(json, "sending_snap_count", (long) stats.getSendingSnapCount());
         put(json, "receiving_snap_count", (long) stats.getReceivingSnapCount());
         put(json, "is_busy", stats.getIsBusy());
+        if (StoreAssessment.mayBeSubstitute(stats.getIsBusy(), stats.getSlowScore())) {
+            // PD lacks this field, so it appears only where a client could not tell otherwise.
+            json.put("is_stalled", StoreHeartbeats.load(stats).substitute());
+        }
         times(json, store.meta());
         put(json, "pause_leader_transfer_in", store.leaderInPaused());
         put(json, "pause_leader_transfer_out", store.leaderOutPaused());
