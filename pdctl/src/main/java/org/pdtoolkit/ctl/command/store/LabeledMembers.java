@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.Invocation;
+import org.pdtoolkit.ctl.cli.MemberStopCheck;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
-import org.pdtoolkit.ctl.command.member.MemberOkToStop;
 import org.pdtoolkit.ctl.model.ClusterTolerance;
 import org.pdtoolkit.ctl.model.MemberLocations;
 import org.pdtoolkit.ctl.model.MemberStates;
@@ -62,7 +62,7 @@ final class LabeledMembers {
         if (members.stopping.isEmpty()) {
             return warned;
         }
-        MemberOkToStop check = MemberOkToStop.read(call, states, List.copyOf(members.stopping));
+        MemberStopCheck check = MemberStopCheck.read(call, states, List.copyOf(members.stopping));
         if (check.safe()) {
             call.note("PD members: " + check.message());
             return warned;

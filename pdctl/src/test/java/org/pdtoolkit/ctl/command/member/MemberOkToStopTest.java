@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.ctl.cli.MemberStopCheck;
 import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Role;
@@ -61,8 +62,8 @@ class MemberOkToStopTest {
         MemberStates cluster =
                 new MemberStates(members, !states.startsWith("LEADERLESS"), List.of(), List.of());
 
-        MemberOkToStop check =
-                new MemberOkToStop(cluster, new PeerLinks(Map.of()), List.of(stop.split(" ", -1)));
+        MemberStopCheck check =
+                new MemberStopCheck(cluster, new PeerLinks(Map.of()), List.of(stop.split(" ", -1)));
 
         assertEquals(safe, check.safe(), check.message());
         assertTrue(check.message().contains(phrase), check.message());
@@ -80,7 +81,7 @@ class MemberOkToStopTest {
                         List.of(),
                         Map.of("2", 1L, "3", 9_000L));
 
-        MemberOkToStop check = new MemberOkToStop(grown, new PeerLinks(Map.of()), List.of(stop));
+        MemberStopCheck check = new MemberStopCheck(grown, new PeerLinks(Map.of()), List.of(stop));
 
         assertEquals(safe, check.safe());
         assertEquals(!safe, check.message().contains("TiDB may not know pd2"), check.message());
@@ -124,7 +125,8 @@ class MemberOkToStopTest {
                         List.of(),
                         List.of());
 
-        MemberOkToStop check = new MemberOkToStop(cluster, new PeerLinks(Map.of()), List.of("pd2"));
+        MemberStopCheck check =
+                new MemberStopCheck(cluster, new PeerLinks(Map.of()), List.of("pd2"));
 
         assertEquals(safe, check.safe(), check.message());
     }
@@ -153,8 +155,8 @@ class MemberOkToStopTest {
                             .filter(peer -> !broken.contains(id + peer))
                             .collect(Collectors.toSet()));
         }
-        MemberOkToStop check =
-                new MemberOkToStop(
+        MemberStopCheck check =
+                new MemberStopCheck(
                         new MemberStates(members, true, List.of(), List.of()),
                         new PeerLinks(connected),
                         List.of(stop.split(" ", -1)));
