@@ -29,6 +29,9 @@ public final class RepairSurvey {
     /** The most regions whose repair is diagnosed. */
     public static final int REGIONS_MAX = 1_000;
 
+    /** Each diagnosis searches all stores, so above this many stores, fewer regions get one. */
+    private static final int STORES_AT_MAX = 100;
+
     /** Bounds the regions of a task, each of which may need a search of all stores. */
     private static final int STORES_PER_TASK = 2_000;
 
@@ -68,6 +71,7 @@ public final class RepairSurvey {
     private final PdScheduling cluster;
     private final Map<RepairState, List<Long>> repairs = new EnumMap<>(RepairState.class);
     private boolean complete = true;
+    private int regionsMax;
     private int unreported;
     private boolean holes;
     private RegionQuery unhealthy;
@@ -92,7 +96,7 @@ public final class RepairSurvey {
                                         ? CompletableFuture.completedFuture(List.<Region>of())
                                         : background.apply(
                                                 () ->
-                                                        query.first(KeySpan.ALL, REGIONS_MAX)
+                                                        query.first(KeySpan.ALL, regionsMax)
                                                                 .regions()))
                 .thenCompose(this::diagnose)
                 .thenCompose(
@@ -110,12 +114,16 @@ public final class RepairSurvey {
         RegionIndex regions = state.cluster().regions();
         unreported = regions.size() - regions.reported();
         holes = !regions.coversAllKeys();
+        regionsMax =
+                REGIONS_MAX
+                        * STORES_AT_MAX
+                        / Math.max(STORES_AT_MAX, state.cluster().stores().all().size());
         unhealthy = RegionQuery.of(state.cluster(), UNHEALTHY, false);
         return unhealthy;
     }
 
     private CompletableFuture<Void> diagnose(List<Region> scanned) {
-        complete = scanned.size() < REGIONS_MAX;
+        complete = scanned.size() < regionsMax;
         Iterator<Region> next = scanned.iterator();
         return cluster.inSteps(
                 state -> {

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.Op;
@@ -114,7 +113,7 @@ public final class PlacementDriver
     /** Like {@link #servingTerm}, but also set while the leader loads its regions. */
     private volatile ServingTerm timestampTerm;
 
-    private final AtomicLong endedTerms = new AtomicLong();
+    private volatile long endedTerms;
 
     private volatile CompletableFuture<Void> endOfLoad = CompletableFuture.completedFuture(null);
 
@@ -256,7 +255,7 @@ public final class PlacementDriver
             endOfLoad = new CompletableFuture<>();
         }
         if (opened == null && timestampTerm != null) {
-            endedTerms.incrementAndGet();
+            endedTerms++;
         }
         timestampTerm = opened;
         ended.complete(null);
@@ -264,7 +263,7 @@ public final class PlacementDriver
 
     @Override
     public long endedTerms() {
-        return endedTerms.get();
+        return endedTerms;
     }
 
     @Override

@@ -88,7 +88,6 @@ public final class CheckerController {
     public List<Operator> explain(Region region, DiagnosisListener trail) {
         explaining = true;
         try {
-            fitCache.refresh();
             return cluster.withProvisionalIds(() -> check(region, trail));
         } finally {
             explaining = false;

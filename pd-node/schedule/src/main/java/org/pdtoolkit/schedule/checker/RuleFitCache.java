@@ -74,7 +74,11 @@ final class RuleFitCache {
             if (condition(store, known) != 0) {
                 troubled.put(store.id(), condition(store, known));
             }
-            boolean open = StorePicker.stateReason(cluster, store) == null;
+            // This runs in every tick, so most stores skip the filter. Labels are compared below.
+            boolean open =
+                    known.healthy()
+                            || (!known.is(State.DOWN)
+                                    && StorePicker.stateReason(cluster, store) == null);
             StoreInputs place =
                     new StoreInputs(
                             store.id(),

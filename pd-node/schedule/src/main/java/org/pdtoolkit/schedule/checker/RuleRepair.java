@@ -87,6 +87,10 @@ final class RuleRepair {
             }
         }
         for (Peer peer : served.otherRole()) {
+            if (served.rule().role() != Rule.Role.LEARNER && isStuckLearner(peer)) {
+                return OperatorFactory.removePeer(
+                        cluster, region, "remove-stuck-learner", peer.storeId());
+            }
             Operator operator = named(repairRole(served.rule(), peer));
             if (operator != null) {
                 return operator;
@@ -97,6 +101,19 @@ final class RuleRepair {
         }
         // The location of a peer on an unregistered store is unknown.
         return served.peers().size() < served.rule().count() ? null : named(improve(served));
+    }
+
+    /**
+     * Returns whether a learner will not catch up soon, and keeps the region from another voter.
+     */
+    private boolean isStuckLearner(Peer peer) {
+        Store store = cluster.stores().get(peer.storeId());
+        return peer.isLearner()
+                && region.isPending(peer.id())
+                && !store.inMaintenance()
+                && (cluster.assess(store).outOfSpace()
+                        || store.copyFailed(cluster.now())
+                        || StoreWaits.locationMillisLeft(cluster, store) == 0);
     }
 
     private Operator named(Operator repair) {

@@ -394,13 +394,14 @@ final class StorePicker {
 
     /** Returns the lasting state that keeps repairs off a store, or null. */
     static Reason stateReason(Cluster cluster, Store store) {
-        if (StoreFilter.lowSpace(cluster, store)) {
-            return Reason.STORE_LOW_SPACE;
-        }
-        Reason reason = StoreFilter.specialTarget(store);
-        return reason == null
-                ? StoreFilter.checkPermanent(cluster, store, StoreFilter.Role.REGION_TARGET)
-                : reason;
+        StoreAssessment known = cluster.assess(store);
+        Reason reason =
+                known.is(State.LOW_SPACE)
+                        ? Reason.STORE_LOW_SPACE
+                        : StoreFilter.specialTarget(store);
+        return reason != null || known.healthy()
+                ? reason
+                : StoreFilter.checkPermanent(cluster, store, StoreFilter.Role.REGION_TARGET);
     }
 
     private Reason placementReason(Store store, List<Store> isolated) {

@@ -2,7 +2,6 @@ package org.pdtoolkit.schedule.store;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -46,9 +45,8 @@ public record StoreInfo(
         if (exact != null) {
             return exact;
         }
-        String wanted = name.toLowerCase(Locale.ROOT);
         for (Map.Entry<String, String> label : labels.entrySet()) {
-            if (label.getKey().toLowerCase(Locale.ROOT).equals(wanted)) {
+            if (label.getKey().equalsIgnoreCase(name)) {
                 return label.getValue();
             }
         }

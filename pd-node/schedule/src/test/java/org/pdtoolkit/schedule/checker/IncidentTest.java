@@ -174,6 +174,17 @@ class IncidentTest {
         assertSame(running, operators.get(1));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLearnerThatCannotCatchUpMakesRoomForAVoter(boolean rules) {
+        scenario.with(Setting.ENABLE_PLACEMENT_RULES, rules);
+        assertEquals("none", scenario.nextOperator("1*,2,3Lp"));
+        Store stuck = cluster.stores().get(3);
+        stuck.onPeerSent(cluster.now() - 600_000);
+        stuck.onCopyTimeout(cluster.now());
+        assertEquals("remove-stuck-learner RP3", scenario.nextOperator("1*,2,3Lp"));
+    }
+
     private Operator move(Region region, long from, long to) {
         return OperatorFactory.movePeer(cluster, region, "move", from, Peer.voter(0, to));
     }
