@@ -82,10 +82,12 @@ public record StoreStats(
 
     /**
      * Returns whether TiKV sent this heartbeat in place of one that its Raft loop has missed. The
-     * interval of a substitute begins at the last regular heartbeat.
+     * interval of a substitute begins at the last regular heartbeat. A slow store's regular
+     * heartbeat is often late too, but only a regular heartbeat reports writes.
      */
     public boolean substitute() {
         return StoreAssessment.mayBeSubstitute(busy, slowScore)
+                && writtenBytes == 0
                 && intervalSeconds > StoreAssessment.HEARTBEAT_MILLIS / 1_000;
     }
 

@@ -126,6 +126,13 @@ class StoreAssessmentTest {
     }
 
     @Test
+    void aLateHeartbeatThatReportsWritesIsNoSubstitute() {
+        StoreStats slow =
+                new StoreStats(0, 0, 0, 0, 0, 0, true, false, 100, Map.of(), 90, 1, 0, 0, 0, 0, 11);
+        assertFalse(slow.substitute());
+    }
+
+    @Test
     void aRestartedStoreCatchesUpUntilItsFirstHeartbeat() {
         Store store = new Store(StoreInfo.of(1, "", Map.of()));
         store.heartbeat(StoreStats.NONE, 0);

@@ -133,6 +133,10 @@ final class Heartbeats {
                     .setQueryStats(queries(mib, 0));
         }
         double load = error(noise.load());
+        if (store.stalled()) {
+            // Only the Raft loop counts writes, so a substitute heartbeat has none.
+            load = 0;
+        }
         long since = store.lastHeartbeatSeconds == 0 ? unixSeconds - 1 : store.lastHeartbeatSeconds;
         stats.setBytesWritten(bytes(store.written * load))
                 .setKeysWritten(keys(store.written * load))

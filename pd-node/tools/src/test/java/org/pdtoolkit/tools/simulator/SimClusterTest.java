@@ -392,8 +392,9 @@ class SimClusterTest {
         SimRegion region = region(1, "", "", 10);
         SimStore store = world.store(2);
         world.heartbeats.stores(0, 1_000);
+        store.written = 1;
         store.stalledAt = 0;
-        world.heartbeats.stores(0, 1_020);
+        assertEquals(0, world.heartbeats.stores(0, 1_020).get(store).getBytesWritten());
 
         StoreStats last = world.heartbeats.stores(0, 1_300).get(store);
         assertTrue(last.getIsBusy());
