@@ -13,6 +13,7 @@ import org.pdtoolkit.schedule.region.IdMap;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Quorum;
 import org.pdtoolkit.schedule.region.Region;
+import org.pdtoolkit.schedule.store.StoreAssessment.State;
 
 /**
  * Records the regions that lose or regain their quorum.
@@ -56,7 +57,7 @@ final class QuorumEvents {
     /** The regions of {@link #lost} that have sent a heartbeat since. */
     private final IdMap heard = new IdMap();
 
-    /** The sorted ids of the stores that are silent or Tombstone. */
+    /** The sorted ids of the stores that are silent, stalled or Tombstone. */
     private long[] lostStores = {};
 
     private boolean cacheTrusted;
@@ -223,12 +224,14 @@ final class QuorumEvents {
             return;
         }
         List<Long> ids = regions.stream().map(Region::id).sorted(Long::compareUnsigned).toList();
+        boolean stalled = stores.stream().anyMatch(id -> cluster.assess(id).is(State.STALLED));
+        String missing = stalled ? ": no regular heartbeat from " : ": no heartbeat from ";
         String text =
                 EventParts.named("region", ids)
                         + " "
                         + status.phrase
                         + (status == Status.LOST
-                                ? ": no heartbeat from " + EventParts.named("store", stores)
+                                ? missing + EventParts.named("store", stores)
                                 : "");
         sink.record(
                 status.level,

@@ -18,13 +18,16 @@ import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.units.GoDuration;
 
 /**
- * Records when a store becomes slow, evicted, low on space or full, and when that ends. {@link
- * StoreAssessment} decides whether a condition holds.
+ * Records when a store becomes slow, stalled, evicted, low on space or full, and when that ends.
+ * {@link StoreAssessment} decides whether a condition holds.
  *
  * <p>A condition that keeps returning is recorded as one period, which ends when the condition has
  * been absent for {@link #QUIET_MILLIS}.
  */
 final class StoreConditionEvents {
+    /** The change of a store whose Raft loop hangs. */
+    static final String STALL = "stalled";
+
     /** A condition that returns within this time continues a series. */
     static final long QUIET_MILLIS = 300_000;
 
@@ -36,6 +39,7 @@ final class StoreConditionEvents {
 
     private enum Condition {
         SLOW(State.SLOW, "slow", "slow"),
+        STALLED(State.STALLED, STALL, "stalled"),
         EVICTED(State.EVICTED, "evicted", "evicted"),
         LOW_SPACE(State.LOW_SPACE, "low-space", "low on space"),
         FULL(State.FULL, "full", "full");
@@ -122,7 +126,7 @@ final class StoreConditionEvents {
     private static boolean isKnown(Store store, Condition condition) {
         return switch (condition) {
             case EVICTED -> true;
-            case SLOW -> store.hasHeartbeatInTerm();
+            case SLOW, STALLED -> store.hasHeartbeatInTerm();
             case LOW_SPACE, FULL -> store.stats().capacityBytes() > 0;
         };
     }
@@ -159,7 +163,7 @@ final class StoreConditionEvents {
         return switch (condition) {
             case EVICTED -> !evictionCauses(store).isEmpty();
             case SLOW -> evictionCauses(store).contains(SchedulerType.EVICT_SLOW_TREND.text());
-            case LOW_SPACE, FULL -> false;
+            case STALLED, LOW_SPACE, FULL -> false;
         };
     }
 
@@ -204,6 +208,7 @@ final class StoreConditionEvents {
                     store.evictedByTrend()
                             ? "its latency is rising"
                             : "its slow score is " + store.stats().slowScore();
+            case STALLED -> "its Raft loop has missed a heartbeat";
             case EVICTED -> {
                 String causes = evictionCauses(store);
                 yield (causes.isEmpty() ? "evict-leader-scheduler" : causes)

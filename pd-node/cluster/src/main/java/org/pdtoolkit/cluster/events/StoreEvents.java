@@ -61,6 +61,9 @@ final class StoreEvents {
         /** Whether the silence is known from an earlier PD leader. */
         boolean resumed;
 
+        /** Whether the last heartbeat to any PD leader was a substitute. */
+        boolean stalled;
+
         /** Whether no quorum can count on the store. */
         boolean lost;
     }
@@ -88,6 +91,7 @@ final class StoreEvents {
     void resume(OpenIncidents incidents) {
         for (Store store : cluster.stores().all()) {
             Seen first = add(store);
+            first.stalled = incidents.start(store.id(), StoreConditionEvents.STALL) != null;
             HistoryEvent start = incidents.start(store.id(), STATE);
             if (start == null) {
                 continue;
@@ -132,7 +136,13 @@ final class StoreEvents {
             if (!store.removed()) {
                 checkLiveness(store, last, downMillis);
             }
-            boolean lost = store.removed() || (!last.liveness.equals(UP) && store.silent(now));
+            boolean heard = store.hasHeartbeatInTerm();
+            if (heard) {
+                last.stalled = store.stats().substitute();
+            }
+            // An earlier PD leader's silence lasts until this leader has heard from the store.
+            boolean silent = !last.liveness.equals(UP) && (store.silent(now) || !heard);
+            boolean lost = store.removed() || silent || last.stalled;
             lostChanged |= lost != last.lost;
             last.lost = lost;
         }

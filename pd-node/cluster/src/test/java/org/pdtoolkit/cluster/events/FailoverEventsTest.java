@@ -6,6 +6,8 @@ import static org.pdtoolkit.cluster.events.RecordedCluster.stats;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.cluster.history.EventKind;
 import org.pdtoolkit.schedule.store.NodeState;
 import org.pdtoolkit.schedule.store.Store;
@@ -77,6 +79,26 @@ class FailoverEventsTest {
         RecordedCluster third = second.failOver(10);
         third.run(30);
         assertEquals(List.of(), third.texts(EventKind.STORE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHibernatedLeadersHeartbeatToTheNewLeaderRegainsNoQuorum(boolean stalled) {
+        first.heartbeat(numbered(1));
+        if (stalled) {
+            first.stats.put(2L, RecordedCluster.SUBSTITUTE);
+            first.stats.put(3L, RecordedCluster.SUBSTITUTE);
+        } else {
+            first.stopped.addAll(List.of(2L, 3L));
+        }
+        first.run(25);
+
+        RecordedCluster second = first.failOver(10, numbered(1));
+        second.stopped.addAll(List.of(2L, 3L));
+        second.run(2);
+        second.heartbeat(numbered(1));
+        second.run(30);
+        assertEquals(List.of(), second.texts(EventKind.QUORUM));
     }
 
     @Test

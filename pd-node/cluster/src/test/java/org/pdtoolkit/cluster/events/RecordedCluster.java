@@ -31,6 +31,10 @@ import org.pdtoolkit.schedule.store.StoreStats;
 
 /** A new PD leader with stores 1 to 5 and an event recorder, in virtual time. */
 final class RecordedCluster {
+    /** The heartbeat of a stalled store. */
+    static final StoreStats SUBSTITUTE =
+            new StoreStats(0, 0, 0, 0, 0, 0, true, false, 100, Map.of(), 0, 0, 0, 0, 0, 0, 20);
+
     private static final StoreStats STATS = StoreStats.ofSpace(100L << 30, 90L << 30, 10L << 30);
 
     final Cluster cluster =

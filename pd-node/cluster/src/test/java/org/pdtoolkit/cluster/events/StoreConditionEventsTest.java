@@ -66,6 +66,30 @@ class StoreConditionEventsTest {
     }
 
     @Test
+    void stalledStoresCostTheirRegionsTheQuorum() {
+        pd.heartbeat(RecordedCluster.numbered(1));
+        pd.stats.put(2L, RecordedCluster.SUBSTITUTE);
+        pd.stats.put(3L, RecordedCluster.SUBSTITUTE);
+        pd.run(60);
+        pd.stats.clear();
+        pd.run(2);
+        pd.heartbeat(RecordedCluster.numbered(1));
+        pd.run(2);
+        assertEquals(
+                List.of(
+                        "region 1 lost quorum: no regular heartbeat from stores 2, 3",
+                        "region 1 regained quorum"),
+                pd.texts(EventKind.QUORUM));
+        assertEquals(
+                List.of(
+                        "store 2 is stalled: its Raft loop has missed a heartbeat",
+                        "store 2 is no longer stalled, after 1m0s"),
+                pd.texts(EventKind.STORE).stream()
+                        .filter(text -> text.matches("store 2 .*stalled.*"))
+                        .toList());
+    }
+
+    @Test
     void aHeartbeatWithoutDiskSpaceDoesNotEndAFullDisk() {
         pd.stats.put(4L, stats(0, 1));
         pd.run(5);
