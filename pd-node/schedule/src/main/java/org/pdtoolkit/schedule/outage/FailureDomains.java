@@ -83,14 +83,11 @@ public record FailureDomains(String level, Map<Long, String> names, List<Long> u
                 configured.contains(key)
                         ? configured
                         : nested ? FaultTolerance.LOCATION_LABELS : List.of(key);
-        // A parent label that some stores lack would split one domain in two.
+        // A parent label that some of the grouped stores lack would split one domain in two.
+        List<StoreInfo> grouped = stores.stream().filter(s -> !s.label(key).isEmpty()).toList();
         List<String> path =
                 order.subList(0, order.indexOf(key) + 1).stream()
-                        .filter(
-                                label ->
-                                        label.equals(key)
-                                                || stores.stream()
-                                                        .noneMatch(s -> s.label(label).isEmpty()))
+                        .filter(label -> grouped.stream().noneMatch(s -> s.label(label).isEmpty()))
                         .toList();
         FailureDomains plain = by(key, stores, store -> lower(store.label(key)));
         FailureDomains qualified =

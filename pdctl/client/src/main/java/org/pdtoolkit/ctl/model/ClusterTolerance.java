@@ -18,8 +18,8 @@ import org.pdtoolkit.schedule.store.StoreInfo;
  * The failures that both the regions and PD's own quorum survive. No transaction starts without PD.
  *
  * @param summary one line, like {@link FaultTolerance#summary}
- * @param limitedAt the last level at which the regions survive the loss of any domain, but PD does
- *     not; empty if there is none
+ * @param limitedAt the last level at which PD depends on one domain and no region is known to;
+ *     empty if there is none
  */
 public record ClusterTolerance(String summary, String limitedAt) {
     private static final String LOOPBACK = "127\\.[0-9.]+|localhost|\\[::1]";
@@ -89,7 +89,9 @@ public record ClusterTolerance(String summary, String limitedAt) {
             while (inLargest(survives, groups) > spare) {
                 survives--;
             }
-            limitedAt = survives == 0 && level.survives() > 0 ? key : limitedAt;
+            if (inLargest(1, groups) > spare && level.risks().isEmpty() && regions.complete()) {
+                limitedAt = key;
+            }
             levels.add(new Level(key, level.domains(), survives, level.risks(), level.unlabeled()));
         }
         String summary =

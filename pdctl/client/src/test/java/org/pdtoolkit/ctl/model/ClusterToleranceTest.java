@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
@@ -38,6 +39,8 @@ class ClusterToleranceTest {
             zone | a b -       | | survives any 1 zone; PD members not counted, as they publish \
             no zone label: pd3
             rack | a/r b/r c/r | | survives any 1 rack
+            rack | a/r b/r -   | | survives any 1 rack; PD members not counted, as they publish \
+            no rack label: pd3
             rack | a/r a/r c/r | rack | PD loses its quorum without rack a/r (pd1, pd2)
             """)
     void countsTheVotersByTheirLabels(
@@ -76,6 +79,18 @@ class ClusterToleranceTest {
         }
 
         assertEquals(limitedAt, of("host", locations).limitedAt());
+    }
+
+    @Test
+    void pdIsJudgedAlthoughAStoreLacksTheLabel() {
+        Map<Member, StoreInfo> locations = new LinkedHashMap<>();
+        for (String zone : List.of("a", "a", "b")) {
+            add(locations, Role.FOLLOWER, "h:1", Map.of("zone", zone));
+        }
+        Level unchecked = new Level("zone", 3, 0, List.of(), List.of(4L));
+        FaultTolerance regions = new FaultTolerance(1, 0, 0, 0, List.of(unchecked));
+
+        assertEquals("zone", ClusterTolerance.of(regions, locations, List.of()).limitedAt());
     }
 
     private static void add(
