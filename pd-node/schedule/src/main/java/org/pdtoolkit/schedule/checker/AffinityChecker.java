@@ -39,8 +39,8 @@ final class AffinityChecker {
     private static final long MERGED_MILLIS = 60_000;
 
     private final Cluster cluster;
+    private final LongUnaryOperator pendingMib;
     private final AffinityGroups groups;
-    private final RuleChecker rules;
 
     /**
      * The time of each region's last merge, by region id. Every region is treated as if it had been
@@ -56,34 +56,8 @@ final class AffinityChecker {
     AffinityChecker(Cluster cluster, LongUnaryOperator pendingMib) {
         this.cluster = cluster;
         groups = cluster.affinity();
-        rules = new RuleChecker(cluster, new NoOpRecheckQueue(), pendingMib);
+        this.pendingMib = pendingMib;
         startedAt = cluster.now();
-    }
-
-    /**
-     * A {@link RecheckQueue} that ignores all updates. The affinity checker runs the rule checker
-     * only as a dry run, which must not queue regions; the regular rule checker does that.
-     */
-    private static final class NoOpRecheckQueue implements RecheckQueue {
-        @Override
-        public boolean mayRemove(Region region, Peer peer, String by, DiagnosisListener trail) {
-            return true;
-        }
-
-        @Override
-        public void recheckSoon(long regionId) {
-            // A dry run of the rule checker must not change the recheck queue.
-        }
-
-        @Override
-        public void waitForStore(long regionId) {
-            // A dry run of the rule checker must not change the recheck queue.
-        }
-
-        @Override
-        public void stopWaiting(long regionId) {
-            // A dry run of the rule checker must not change the recheck queue.
-        }
     }
 
     /**
@@ -128,7 +102,11 @@ final class AffinityChecker {
             return false;
         }
         RegionFit fit = Replicas.fit(cluster, region);
-        return fit.valid() && rules.check(region, fit, DiagnosisListener.SILENT) == null;
+        // This is a dry run, so it gets a queue of its own.
+        RuleChecker rules = new RuleChecker(cluster, new PendingRegions(cluster), pendingMib);
+        return fit.valid()
+                && rules.check(region, fit, DiagnosisListener.SILENT) == null
+                && rules.conclusive();
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
@@ -157,6 +158,10 @@ public final class CheckerController {
 
     /** A wait for a store that is away may last long, and may end without a move. */
     private boolean hasWork(Region region) {
+        return findsOrAwaits(trail -> !check(region, trail, false).isEmpty());
+    }
+
+    private boolean findsOrAwaits(Predicate<DiagnosisListener> search) {
         int requests = pending.requests();
         boolean[] throttled = {false};
         DiagnosisListener trail =
@@ -165,8 +170,7 @@ public final class CheckerController {
                                 reason.temporary()
                                         && reason != Reason.STORE_DISCONNECTED
                                         && reason != Reason.STORE_MAINTENANCE;
-        return !check(region, trail, false).isEmpty()
-                || (throttled[0] && pending.requests() != requests);
+        return search.test(trail) || (throttled[0] && pending.requests() != requests);
     }
 
     /**
@@ -174,9 +178,28 @@ public final class CheckerController {
      * for a split operator whose command the store ignores.
      */
     boolean blocksRepair(Operator running, Region region) {
-        return split.isIgnored(running)
-                && cluster.withProvisionalIds(() -> repair(region, DiagnosisListener.SILENT))
-                        != null;
+        return split.isIgnored(running) && repair(region, DiagnosisListener.SILENT) != null;
+    }
+
+    /** Returns whether the running operator must give way to a more urgent repair. */
+    boolean preempts(Operator running, Region region) {
+        Region without = Preemption.withoutOperator(cluster, region, running);
+        Urgency urgency = without == null ? Urgency.NONE : Urgency.of(cluster, without);
+        if (!urgency.repairable()
+                || isPaused(Checker.repairer(cluster))
+                || cluster.settings().count(Setting.REPLICA_SCHEDULE_LIMIT) == 0) {
+            return false;
+        }
+        // A drain that waits for a limit cancels nothing, because balancing would start again.
+        if (urgency.need() == Urgency.Need.DRAIN) {
+            return repair(without, DiagnosisListener.SILENT) != null;
+        }
+        surveying = true;
+        try {
+            return findsOrAwaits(trail -> repair(without, trail) != null);
+        } finally {
+            surveying = false;
+        }
     }
 
     private Operator repair(Region region, DiagnosisListener trail) {

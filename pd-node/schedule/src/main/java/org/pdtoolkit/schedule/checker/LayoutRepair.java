@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
 import org.pdtoolkit.schedule.cluster.Replicas;
@@ -42,8 +43,13 @@ final class LayoutRepair {
     private final Region region;
     private final List<Rule> rules;
     private final LayoutJudge judge;
+    private final RuleChecker checker;
+    private final DiagnosisListener trail;
 
-    LayoutRepair(Cluster cluster, Region region) {
+    /** Creates a search. The checker may be null if only {@link #vacancies} is called. */
+    LayoutRepair(Cluster cluster, Region region, RuleChecker checker, DiagnosisListener trail) {
+        this.checker = checker;
+        this.trail = trail;
         this.cluster = cluster;
         this.region = region;
         rules = Replicas.rules(cluster, region);
@@ -78,15 +84,16 @@ final class LayoutRepair {
         List<Vacancy> vacancies = new ArrayList<>();
         for (int i = 0; i < rules.size(); i++) {
             List<Store> staying =
-                    best.served().get(i).stream()
-                            .filter(peer -> standing(peer) != Standing.POSSIBLE)
-                            .map(peer -> cluster.stores().get(peer.storeId()))
-                            .toList();
+                    storesOf(best.served().get(i), peer -> standing(peer) != Standing.POSSIBLE);
             for (int n = staying.size(); n < best.served().get(i).size(); n++) {
                 vacancies.add(new Vacancy(rules.get(i), staying));
             }
         }
         return vacancies;
+    }
+
+    private List<Store> storesOf(List<Peer> peers, Predicate<Peer> which) {
+        return peers.stream().filter(which).map(Peer::storeId).map(cluster.stores()::get).toList();
     }
 
     /** The labels of an unregistered store are unknown, so its peer may serve any rule. */
@@ -96,14 +103,13 @@ final class LayoutRepair {
     }
 
     /** Returns a safe operator that brings the region closer to its rules, or null. */
-    Operator repair(RuleChecker checker, DiagnosisListener trail) {
+    Operator repair() {
         if (awaitsRegistration()) {
             return null;
         }
 
         List<Vacancy> vacancies = vacancies();
-        Operator operator =
-                first(vacancies, vacancy -> fill(vacancy, checker, trail), checker, trail);
+        Operator operator = first(vacancies, this::fill);
         if (operator != null) {
             return operator;
         }
@@ -113,20 +119,17 @@ final class LayoutRepair {
             operator =
                     first(
                             now.served().get(i),
-                            peer -> peer.isLearner() == learners ? null : changeRole(peer),
-                            checker,
-                            trail);
+                            peer -> peer.isLearner() == learners ? null : changeRole(peer));
         }
         if (operator == null) {
-            operator = first(now.unused(), peer -> remove(peer, now), checker, trail);
+            operator = first(now.unused(), peer -> remove(peer, now));
+        }
+        if (operator == null && vacancies.isEmpty()) {
+            operator = first(region.peers(), this::removeLostVoter);
         }
         return operator != null || !vacancies.isEmpty()
                 ? operator
-                : first(
-                        heldByVoters(now),
-                        vacancy -> fill(vacancy, checker, trail),
-                        checker,
-                        trail);
+                : first(heldByVoters(now), this::fill);
     }
 
     /** Returns the places of learners that voters hold, which the region cannot do without. */
@@ -136,23 +139,13 @@ final class LayoutRepair {
             List<Peer> peers = now.served().get(i);
             if (rules.get(i).role() == Rule.Role.LEARNER
                     && peers.stream().anyMatch(peer -> !peer.isLearner() && surplus(peer) <= 0)) {
-                held.add(
-                        new Vacancy(
-                                rules.get(i),
-                                peers.stream()
-                                        .filter(Peer::isLearner)
-                                        .map(peer -> cluster.stores().get(peer.storeId()))
-                                        .toList()));
+                held.add(new Vacancy(rules.get(i), storesOf(peers, Peer::isLearner)));
             }
         }
         return held;
     }
 
-    private <T> Operator first(
-            List<T> choices,
-            Function<T, Operator> create,
-            RuleChecker checker,
-            DiagnosisListener trail) {
+    private <T> Operator first(List<T> choices, Function<T, Operator> create) {
         for (T choice : choices) {
             try {
                 Operator operator = ReplicaAction.apply(cluster, region, create.apply(choice));
@@ -171,7 +164,7 @@ final class LayoutRepair {
         return null;
     }
 
-    private Operator fill(Vacancy vacancy, RuleChecker checker, DiagnosisListener trail) {
+    private Operator fill(Vacancy vacancy) {
         StorePicker.Pick pick =
                 checker.picker(region, vacancy.rule(), false, trail).toAdd(vacancy.others());
         if (pick.store() == null) {
@@ -242,6 +235,17 @@ final class LayoutRepair {
                         && (needless || leaving)
                         && !Replicas.keptAfterRecovery(cluster, region, peer)
                 ? builder("remove-orphan-peer").remove(peer.storeId()).build()
+                : null;
+    }
+
+    /** A surplus voter that is lost only raises the quorum, even in a location that is needed. */
+    private Operator removeLostVoter(Peer peer) {
+        boolean lost =
+                !peer.isLearner()
+                        && Replicas.lost(cluster, region, peer)
+                        && standing(peer) == Standing.FAILING;
+        return lost && surplus(peer) > 0
+                ? builder("remove-unhealthy-orphan-peer").remove(peer.storeId()).build()
                 : null;
     }
 

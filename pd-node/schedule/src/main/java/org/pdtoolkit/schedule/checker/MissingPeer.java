@@ -61,7 +61,8 @@ public record MissingPeer(
         if (missing.stream().allMatch(peer -> peer.target != null || peer.temporary)) {
             return missing;
         }
-        List<LayoutRepair.Vacancy> vacancies = new LayoutRepair(cluster, region).vacancies();
+        List<LayoutRepair.Vacancy> vacancies =
+                new LayoutRepair(cluster, region, null, null).vacancies();
         return vacancies.size() < missing.size()
                 ? missing
                 : vacancies.stream()

@@ -12,13 +12,10 @@ import org.pdtoolkit.schedule.operator.CancelReason;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.operator.OperatorKind;
-import org.pdtoolkit.schedule.operator.RemovePeer;
 import org.pdtoolkit.schedule.operator.Step;
-import org.pdtoolkit.schedule.operator.TargetCheck;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.region.Region;
-import org.pdtoolkit.schedule.store.Priority;
 
 /**
  * Scans all regions continuously and passes each to {@link CheckerController}. Regions that are
@@ -195,34 +192,13 @@ public final class Patrol {
     private void queueIfNeeded(Region region) {
         if (cluster.regions().reported(region)) {
             Urgency urgency = Urgency.of(cluster, region);
-            if (urgency.repairable() && isFree(region) && !check.fitCache().isCached(region)) {
+            if (urgency.repairable() && operators.get(region.id()) != null) {
+                // The operator may have to give way.
+                check.pending().recheckSoon(region.id());
+            } else if (urgency.repairable() && !check.fitCache().isCached(region)) {
                 queue.add(region.id(), urgency);
             }
         }
-    }
-
-    /** Returns whether the region has no operator, or one that must give way to its repair. */
-    private boolean isFree(Region region) {
-        Operator running = operators.get(region.id());
-        if (running == null) {
-            return true;
-        }
-        return !isUrgentRepair(running)
-                && running.priority() != Priority.URGENT
-                && TargetCheck.chosenByPd(running)
-                && !region.inJointState()
-                && Urgency.of(cluster, region).repairable()
-                && running.steps().stream()
-                        .noneMatch(
-                                step ->
-                                        step instanceof RemovePeer remove
-                                                && MissingPeer.isDue(
-                                                        cluster, region, remove.peer()));
-    }
-
-    private static boolean isUrgentRepair(Operator operator) {
-        return operator.kinds().contains(OperatorKind.REPLICA)
-                && operator.priority().compareTo(Priority.HIGH) >= 0;
     }
 
     /** Continues the repair queue's pass. */
@@ -268,7 +244,9 @@ public final class Patrol {
         }
         Urgency turn = queue.current();
         // At the limit no repair can overtake another, and the other checkers must still run.
-        if ((turn != null || criticalOnly) && !check.atReplicaLimit() && isFree(region)) {
+        if ((turn != null || criticalOnly)
+                && !check.atReplicaLimit()
+                && operators.get(region.id()) == null) {
             Urgency urgency = urgency(region);
             boolean behind = criticalOnly || turn.compareTo(urgency) < 0;
             if (behind
@@ -369,10 +347,12 @@ public final class Patrol {
         if (running != null && check.blocksRepair(running, region)) {
             check.recordSplitTimeout(id);
             operators.cancel(id, CancelReason.TIMEOUT);
+        } else if (running != null && check.preempts(running, region)) {
+            operators.cancel(id, CancelReason.REPAIR_FIRST);
         }
         queue.remove(id);
         // A waiting operator may have started in place of the one cancelled above.
-        if (!isFree(region)) {
+        if (operators.get(id) != null) {
             check.pending().remove(id);
             return false;
         }
@@ -385,7 +365,7 @@ public final class Patrol {
         if (check.fitCount() != fits) {
             queue.unblock(id);
         }
-        if (found.isEmpty() || (operators.get(id) != null && !isUrgentRepair(found.get(0)))) {
+        if (found.isEmpty()) {
             if (check.pending().requests() != requests) {
                 park(region, throttles);
             } else if (check.fitCount() != fits) {
@@ -434,7 +414,7 @@ public final class Patrol {
             blockIfNeeded(region);
             return false;
         }
-        operators.cancel(region.id(), CancelReason.REPAIR_FIRST);
+
         if (!operators.admits(found)) {
             return false;
         }

@@ -8,16 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.schedule.cluster.Cluster;
-import org.pdtoolkit.schedule.cluster.DiagnosisListener;
-import org.pdtoolkit.schedule.cluster.Reason;
-import org.pdtoolkit.schedule.region.Peer;
-import org.pdtoolkit.schedule.region.Region;
 
 /**
  * Tracks two sets of regions: those to recheck early, each for up to three minutes, and those for
  * which no suitable store exists.
  */
-final class PendingRegions implements RecheckQueue {
+final class PendingRegions {
     static final int REGIONS_MAX = 100_000;
 
     private static final long KEPT_MILLIS = 180_000;
@@ -35,8 +31,8 @@ final class PendingRegions implements RecheckQueue {
         this.cluster = cluster;
     }
 
-    @Override
-    public void recheckSoon(long regionId) {
+    /** Queues the region for a check in every tick, because a store will soon be available. */
+    void recheckSoon(long regionId) {
         requests++;
         waitForStore.remove(regionId);
         if (recheckSoon.size() < REGIONS_MAX || recheckSoon.containsKey(regionId)) {
@@ -49,25 +45,14 @@ final class PendingRegions implements RecheckQueue {
         return requests;
     }
 
-    @Override
-    public boolean mayRemove(Region region, Peer peer, String checker, DiagnosisListener trail) {
-        if (!Throttle.removal(cluster, region, peer).holds(cluster)) {
-            return true;
-        }
-        trail.onSkipped(checker, Reason.STORE_REMOVE_PEER_THROTTLED, region.id(), peer.storeId());
-        recheckSoon(region.id());
-        return false;
-    }
-
-    @Override
-    public void waitForStore(long regionId) {
+    /** Records that no suitable store exists. */
+    void waitForStore(long regionId) {
         if (waitForStore.size() < REGIONS_MAX) {
             waitForStore.add(regionId);
         }
     }
 
-    @Override
-    public void stopWaiting(long regionId) {
+    void stopWaiting(long regionId) {
         waitForStore.remove(regionId);
     }
 

@@ -262,6 +262,7 @@ final class RepairQueue {
 
     /** Returns the number of queued or blocked regions that lack working voters. */
     int lackingVoters() {
+        blocked.keySet().removeIf(id -> cluster.regions().get(id) == null);
         return (int)
                 Stream.concat(
                                 entries.values().stream()

@@ -33,7 +33,7 @@ final class RuleChecker {
     private static final long LEADER_MOVES_MILLIS = 300_000;
 
     private final Cluster cluster;
-    private final RecheckQueue waiting;
+    private final PendingRegions waiting;
     private final LongUnaryOperator pendingMib;
 
     /**
@@ -56,7 +56,7 @@ final class RuleChecker {
     /**
      * @param pendingMib returns the region size in MiB that running operators will add to a store
      */
-    RuleChecker(Cluster cluster, RecheckQueue waiting, LongUnaryOperator pendingMib) {
+    RuleChecker(Cluster cluster, PendingRegions waiting, LongUnaryOperator pendingMib) {
         this.cluster = cluster;
         this.waiting = waiting;
         this.pendingMib = pendingMib;
@@ -112,19 +112,24 @@ final class RuleChecker {
             tentative = true;
             operator = ReplicaAction.apply(cluster, region, orphans.removeDownOrphan());
         }
+        // A single rule has no other matching to try.
         boolean settled =
                 fit.valid()
-                        && region.peers().stream()
-                                .noneMatch(peer -> MissingPeer.isDue(cluster, region, peer));
+                        && ((fit.rules().size() == 1 && !tentative)
+                                || region.peers().stream()
+                                        .noneMatch(
+                                                peer -> MissingPeer.isDue(cluster, region, peer)));
         return operator != null || waits || settled
                 ? operator
-                : new LayoutRepair(cluster, region).repair(this, trail);
+                : new LayoutRepair(cluster, region, this, trail).repair();
     }
 
     /** Records that a repair of the region could not be built. */
     void onRefused(Region region, OperatorRefused cause, DiagnosisListener trail) {
         tentative |= cause != RuleRepair.NO_STORE;
-        trail.onSkipped(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
+        if (cause != RuleRepair.NO_STORE || cluster.rulesEnabled()) {
+            trail.onSkipped(NAME, Reason.CREATE_OPERATOR_FAILED, region.id(), 0);
+        }
     }
 
     /** Records that a repair was put off for a reason that {@link RuleFitCache} does not watch. */
@@ -142,16 +147,19 @@ final class RuleChecker {
         if (pick.temporarilyUnavailable()) {
             waits = true;
             waiting.recheckSoon(region.id());
-        } else {
+        } else if (cluster.rulesEnabled()) {
             waiting.waitForStore(region.id());
         }
     }
 
     /** Returns whether the peer's store limit allows its removal; if not, queues the region. */
     boolean mayRemove(Region region, Peer peer, DiagnosisListener trail) {
-        boolean may = waiting.mayRemove(region, peer, NAME, trail);
-        waits |= !may;
-        return may;
+        if (!Throttle.removal(cluster, region, peer).holds(cluster)) {
+            return true;
+        }
+        trail.onSkipped(NAME, Reason.STORE_REMOVE_PEER_THROTTLED, region.id(), peer.storeId());
+        noStore(region, StorePicker.Pick.LATER);
+        return false;
     }
 
     StorePicker picker(Region region, Rule rule, boolean witness, DiagnosisListener trail) {

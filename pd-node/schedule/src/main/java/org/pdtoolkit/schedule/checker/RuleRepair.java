@@ -109,7 +109,7 @@ final class RuleRepair {
     private boolean isStuckLearner(Peer peer) {
         Store store = cluster.stores().get(peer.storeId());
         return peer.isLearner()
-                && region.isPending(peer.id())
+                && (region.isPending(peer.id()) || !cluster.assess(store).connected())
                 && !store.inMaintenance()
                 && (cluster.assess(store).outOfSpace()
                         || store.copyFailed(cluster.now())

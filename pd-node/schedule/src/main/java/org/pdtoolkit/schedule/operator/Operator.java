@@ -424,7 +424,7 @@ public final class Operator {
      * raises both parts of its epoch by one. TiKV then either commits the merge or rolls it back,
      * and a rollback raises the version again.
      */
-    boolean mergePrepared(Region region) {
+    public boolean mergePrepared(Region region) {
         return status == Status.STARTED
                 && steps.get(currentStep) instanceof MergeRegion merge
                 && !merge.passive()

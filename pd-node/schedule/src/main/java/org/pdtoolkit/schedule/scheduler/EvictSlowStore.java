@@ -20,7 +20,7 @@ import org.pdtoolkit.schedule.store.StoreAssessment.State;
  * Evicts one store at a time, because several slow stores indicate a problem that eviction cannot
  * fix.
  */
-final class EvictSlowStore implements Scheduler {
+final class EvictSlowStore extends AutomaticEviction {
     /** The highest possible slow score. Leaders are evicted from a store that reaches it. */
     private static final long EVICT_SCORE = 100;
 
@@ -38,14 +38,7 @@ final class EvictSlowStore implements Scheduler {
     private static final String NETWORK_EVICTED = "evicted-network-slow-stores";
     private static final String BATCH = "batch";
 
-    private final Cluster cluster;
-    private final OperatorController operators;
-    private final LeaderEviction eviction;
     private final SlowNetworkDetector networks;
-    private final EvictionState state = new EvictionState(this::mark);
-
-    /** The id of the evicted store, or 0 if there is none. */
-    private long evicted;
 
     /** The time since which the evicted store has been continuously healthy. */
     private long healthySince = NEVER;
@@ -55,16 +48,14 @@ final class EvictSlowStore implements Scheduler {
     private int batch;
 
     EvictSlowStore(Cluster cluster, OperatorController operators, Map<String, Object> config) {
-        this.cluster = cluster;
-        this.operators = operators;
-        eviction = new LeaderEviction(cluster, operators, name());
+        super(cluster, operators);
         networks = new SlowNetworkDetector(cluster);
         applyConfig(config);
     }
 
     @Override
     public void applyConfig(Map<String, Object> config) {
-        state.restore(
+        restore(
                 () -> {
                     evicted = ConfigValues.firstId(config.get(EVICTED));
                     networks.restore(
@@ -84,13 +75,13 @@ final class EvictSlowStore implements Scheduler {
 
     @Override
     public List<Operator> schedule(DiagnosisListener trail) {
-        state.beginRound();
+        beginRound();
         if (watchNetworks) {
             networks.update(recoverySeconds * 1_000);
         } else {
             networks.clear();
         }
-        long next = EvictionState.isServing(cluster, evicted) ? 0 : slowDisk();
+        long next = isServing(cluster, evicted) ? 0 : slowDisk();
         if (next != 0) {
             evicted = next;
             healthySince = NEVER;
@@ -110,7 +101,7 @@ final class EvictSlowStore implements Scheduler {
      */
     private long slowDisk() {
         List<Store> slow =
-                EvictionState.servingTikv(cluster).stream()
+                servingTikv(cluster).stream()
                         .filter(store -> cluster.assess(store).is(State.SLOW))
                         .toList();
         return slow.size() == 1 && slow.get(0).stats().slowScore() >= EVICT_SCORE
@@ -122,7 +113,7 @@ final class EvictSlowStore implements Scheduler {
         if (store == null || store.removed() || StoreFilter.down(cluster, store)) {
             return true;
         }
-        if (!EvictionState.reported(store) || store.stats().slowScore() > HEALTHY_SCORE) {
+        if (!reported(store) || store.stats().slowScore() > HEALTHY_SCORE) {
             healthySince = NEVER;
             return false;
         }
@@ -143,7 +134,8 @@ final class EvictSlowStore implements Scheduler {
      * Updates the eviction flags of all stores. A store stays flagged until both its disk and its
      * network have recovered.
      */
-    private void mark() {
+    @Override
+    void mark() {
         TreeSet<Long> marked = evictedStores();
         cluster.stores().all().forEach(store -> store.evictedAsSlow(marked.contains(store.id())));
         networks.mark();
@@ -168,11 +160,6 @@ final class EvictSlowStore implements Scheduler {
     }
 
     @Override
-    public boolean limitReached() {
-        return evicted != 0 && ScheduleLimits.leaders(cluster, operators);
-    }
-
-    @Override
     public Map<String, Object> config() {
         Map<String, Object> config = new LinkedHashMap<>();
         config.put("disabled", false);
@@ -183,11 +170,6 @@ final class EvictSlowStore implements Scheduler {
         config.put(NETWORK_EVICTED, networks.evicted());
         config.put(BATCH, (long) batch);
         return config;
-    }
-
-    @Override
-    public Object apiConfig() {
-        return config();
     }
 
     @Override
@@ -221,14 +203,8 @@ final class EvictSlowStore implements Scheduler {
     }
 
     @Override
-    public void start() {
-        state.start();
-    }
-
-    @Override
     public void stop() {
         networks.clear();
-        evicted = 0;
-        mark();
+        super.stop();
     }
 }

@@ -16,25 +16,17 @@ import org.pdtoolkit.schedule.store.Store;
  * Evicts leaders from a store whose rising latency slows down the other stores. Evicts one store at
  * a time, because several slow stores indicate a problem that eviction cannot fix.
  */
-final class EvictSlowTrend implements Scheduler {
+final class EvictSlowTrend extends AutomaticEviction {
     private static final int STORES_MIN = 3;
     private static final long RECOVERY_SECONDS_MAX = Long.MAX_VALUE / 1_000;
     private static final String RECOVERY = "recovery-duration";
     private static final String EVICTED = "evict-by-trend-stores";
-
-    private final Cluster cluster;
-    private final OperatorController operators;
-    private final LeaderEviction eviction;
-    private final EvictionState state = new EvictionState(this::mark);
 
     /**
      * The id of the store suspected of being slow, or 0 if there is none. Its leaders are evicted
      * only after the other stores have sent new heartbeats.
      */
     private long suspect;
-
-    /** The id of the evicted store, or 0 if there is none. */
-    private long evicted;
 
     /**
      * The time at which the suspected or evicted store was detected as slow, or was restored from
@@ -45,15 +37,13 @@ final class EvictSlowTrend implements Scheduler {
     private long recoverySeconds;
 
     EvictSlowTrend(Cluster cluster, OperatorController operators, Map<String, Object> config) {
-        this.cluster = cluster;
-        this.operators = operators;
-        eviction = new LeaderEviction(cluster, operators, name());
+        super(cluster, operators);
         applyConfig(config);
     }
 
     @Override
     public void applyConfig(Map<String, Object> config) {
-        state.restore(
+        restore(
                 () -> {
                     evicted = ConfigValues.firstId(config.get(EVICTED));
                     seenAt = cluster.now();
@@ -69,8 +59,8 @@ final class EvictSlowTrend implements Scheduler {
 
     @Override
     public List<Operator> schedule(DiagnosisListener trail) {
-        state.beginRound();
-        if (evicted != 0 && !EvictionState.isServing(cluster, evicted) && slowest() != 0) {
+        beginRound();
+        if (evicted != 0 && !isServing(cluster, evicted) && slowest() != 0) {
             evicted = 0;
         }
         if (evicted == 0) {
@@ -88,8 +78,7 @@ final class EvictSlowTrend implements Scheduler {
         if (suspect == 0) {
             suspect = slowest();
             seenAt = suspect == 0 ? seenAt : cluster.now();
-        } else if (!EvictionState.isServing(cluster, suspect)
-                || keepsUp(cluster.stores().get(suspect))) {
+        } else if (!isServing(cluster, suspect) || keepsUp(cluster.stores().get(suspect))) {
             suspect = 0;
         }
         if (suspect != 0 && updatedStoreCount() >= half()) {
@@ -133,7 +122,7 @@ final class EvictSlowTrend implements Scheduler {
     }
 
     private List<Store> up() {
-        return EvictionState.servingTikv(cluster);
+        return servingTikv(cluster);
     }
 
     private int half() {
@@ -164,16 +153,12 @@ final class EvictSlowTrend implements Scheduler {
         return store == null
                 || store.removed()
                 || StoreFilter.down(cluster, store)
-                || (longAgo && EvictionState.reported(store) && keepsUp(store));
-    }
-
-    private void mark() {
-        cluster.stores().all().forEach(store -> store.evictedByTrend(store.id() == evicted));
+                || (longAgo && reported(store) && keepsUp(store));
     }
 
     @Override
-    public boolean limitReached() {
-        return evicted != 0 && ScheduleLimits.leaders(cluster, operators);
+    void mark() {
+        cluster.stores().all().forEach(store -> store.evictedByTrend(store.id() == evicted));
     }
 
     @Override
@@ -207,16 +192,5 @@ final class EvictSlowTrend implements Scheduler {
     @Override
     public List<Eviction> evictions() {
         return evicted == 0 ? List.of() : List.of(new Eviction(evicted, "rising latency"));
-    }
-
-    @Override
-    public void start() {
-        state.start();
-    }
-
-    @Override
-    public void stop() {
-        evicted = 0;
-        mark();
     }
 }

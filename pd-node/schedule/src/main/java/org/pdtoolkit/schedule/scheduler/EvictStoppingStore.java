@@ -13,31 +13,21 @@ import org.pdtoolkit.schedule.store.Store;
  * Evicts leaders from a store that is shutting down, so that clients do not wait for elections.
  * Evicts one store at a time: if several stores are stopping, the whole cluster is shutting down.
  */
-final class EvictStoppingStore implements Scheduler {
+final class EvictStoppingStore extends AutomaticEviction {
     private static final int BATCH_MAX = 10;
     private static final String EVICTED = "evicted-stores";
     private static final String BATCH = "batch";
 
-    private final Cluster cluster;
-    private final OperatorController operators;
-    private final LeaderEviction eviction;
-    private final EvictionState state = new EvictionState(this::mark);
-
-    /** The id of the evicted store, or 0 if there is none. */
-    private long evicted;
-
     private int batch;
 
     EvictStoppingStore(Cluster cluster, OperatorController operators, Map<String, Object> config) {
-        this.cluster = cluster;
-        this.operators = operators;
-        eviction = new LeaderEviction(cluster, operators, name());
+        super(cluster, operators);
         applyConfig(config);
     }
 
     @Override
     public void applyConfig(Map<String, Object> config) {
-        state.restore(() -> evicted = ConfigValues.firstId(config.get(EVICTED)));
+        restore(() -> evicted = ConfigValues.firstId(config.get(EVICTED)));
         batch = ConfigValues.stored(config, BATCH, EvictLeader.BATCH, BATCH_MAX);
     }
 
@@ -48,32 +38,26 @@ final class EvictStoppingStore implements Scheduler {
 
     @Override
     public List<Operator> schedule(DiagnosisListener trail) {
-        state.beginRound();
+        beginRound();
         List<Store> stopping =
-                EvictionState.servingTikv(cluster).stream()
-                        .filter(store -> store.stats().stopping())
-                        .toList();
-        if (stopping.size() == 1 && !EvictionState.isServing(cluster, evicted)) {
+                servingTikv(cluster).stream().filter(store -> store.stats().stopping()).toList();
+        if (stopping.size() == 1 && !isServing(cluster, evicted)) {
             evicted = stopping.get(0).id();
         } else {
             Store store = cluster.stores().get(evicted);
             boolean back =
                     store == null
                             || store.removed()
-                            || (EvictionState.reported(store) && !store.stats().stopping());
+                            || (reported(store) && !store.stats().stopping());
             evicted = back ? 0 : evicted;
         }
         mark();
         return evicted == 0 ? List.of() : eviction.round(Map.of(evicted, Ranges.ALL), batch, trail);
     }
 
-    private void mark() {
-        cluster.stores().all().forEach(store -> store.evictedAsStopping(store.id() == evicted));
-    }
-
     @Override
-    public boolean limitReached() {
-        return evicted != 0 && ScheduleLimits.leaders(cluster, operators);
+    void mark() {
+        cluster.stores().all().forEach(store -> store.evictedAsStopping(store.id() == evicted));
     }
 
     @Override
@@ -83,11 +67,6 @@ final class EvictStoppingStore implements Scheduler {
         config.put(EVICTED, evicted == 0 ? List.of() : List.of(evicted));
         config.put(BATCH, (long) batch);
         return config;
-    }
-
-    @Override
-    public Object apiConfig() {
-        return config();
     }
 
     @Override
@@ -108,16 +87,5 @@ final class EvictStoppingStore implements Scheduler {
     @Override
     public List<Eviction> evictions() {
         return evicted == 0 ? List.of() : List.of(new Eviction(evicted, "shutting down"));
-    }
-
-    @Override
-    public void start() {
-        state.start();
-    }
-
-    @Override
-    public void stop() {
-        evicted = 0;
-        mark();
     }
 }

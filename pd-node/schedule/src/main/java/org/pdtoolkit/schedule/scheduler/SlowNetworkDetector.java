@@ -110,7 +110,7 @@ final class SlowNetworkDetector {
             paused.add(slow.firstKey());
         }
         Map<Long, Set<Long>> broken = brokenLinks();
-        for (Store store : EvictionState.serving(cluster)) {
+        for (Store store : AutomaticEviction.serving(cluster)) {
             if (broken.containsKey(store.id()) && isAtFault(store, broken.get(store.id()))) {
                 slow.put(store.id(), new Slow());
                 if (paused.isEmpty()) {
@@ -122,7 +122,7 @@ final class SlowNetworkDetector {
 
     private void updateStore(long storeId, long recoveryMillis) {
         Store store = cluster.stores().get(storeId);
-        boolean blocksOthers = slow.size() > 1 && !EvictionState.isServing(cluster, storeId);
+        boolean blocksOthers = slow.size() > 1 && !AutomaticEviction.isServing(cluster, storeId);
         if (store == null || !store.up() || StoreFilter.down(cluster, store) || blocksOthers) {
             removeStore(storeId);
             return;
@@ -135,7 +135,7 @@ final class SlowNetworkDetector {
             state.lastHeartbeat = store.lastHeartbeat();
             state.slowHeartbeats = average >= EVICT_SCORE ? state.slowHeartbeats + 1 : 0;
         }
-        if (!EvictionState.reported(store) || average > EvictSlowStore.HEALTHY_SCORE) {
+        if (!AutomaticEviction.reported(store) || average > EvictSlowStore.HEALTHY_SCORE) {
             state.healthySince = NEVER;
         } else if (state.healthySince == NEVER) {
             state.healthySince = cluster.now();
@@ -170,7 +170,7 @@ final class SlowNetworkDetector {
     /** Maps each store that has a broken link to the stores at the other ends. */
     private Map<Long, Set<Long>> brokenLinks() {
         Map<Long, Set<Long>> broken = new HashMap<>();
-        for (Store store : EvictionState.serving(cluster)) {
+        for (Store store : AutomaticEviction.serving(cluster)) {
             Map<Long, Long> ways = linkScores(store);
             if (slow.containsKey(store.id()) || ways.size() < UNSTEADY_LINKS) {
                 continue;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,11 +14,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.schedule.Fixture;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.DiagnosisListener;
+import org.pdtoolkit.schedule.operator.AddLearner;
 import org.pdtoolkit.schedule.operator.Operator;
 import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.operator.OperatorFactory;
 import org.pdtoolkit.schedule.operator.OperatorKind;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.schedule.region.Epoch;
 import org.pdtoolkit.schedule.region.Peer;
 import org.pdtoolkit.schedule.region.Region;
 import org.pdtoolkit.schedule.store.NodeState;
@@ -183,6 +186,77 @@ class IncidentTest {
         stuck.onPeerSent(cluster.now() - 600_000);
         stuck.onCopyTimeout(cluster.now());
         assertEquals("remove-stuck-learner RP3", scenario.nextOperator("1*,2,3Lp"));
+    }
+
+    /** Starts a move from store 1 to store 4, whose learner has not caught up yet. */
+    private Operator copying(OperatorKind... kinds) {
+        Operator running = move(put(1, "1,2*,3"), 1, 4);
+        List.of(kinds).forEach(running::addKind);
+        assertTrue(operators.add(running));
+        return running;
+    }
+
+    private void reportCopy(Operator running, String peers) {
+        Region old = Fixture.region(1, "", "k100002", peers);
+        Peer learner = ((AddLearner) running.steps().get(0)).peer();
+        cluster.regions()
+                .put(
+                        old.toBuilder()
+                                .peers(
+                                        Stream.concat(old.peers().stream(), Stream.of(learner))
+                                                .toList())
+                                .pending(learner)
+                                .build());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"down", "offline", "rule"})
+    void aMoveGivesWayWhileItCopies(String fault) {
+        Operator running = copying();
+        reportCopy(running, fault.equals("down") ? "1,2*,3d" : "1,2*,3");
+        switch (fault) {
+            case "down" -> scenario.store("3z3/down");
+            case "offline" -> delete(3);
+            default -> scenario.store("9/tiflash").rules("3 /zone !zone; 1 learner [tiflash]");
+        }
+        run(5);
+        assertEquals("gave way to a repair", running.cancelReason());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, gave way to a repair", "false, ''"})
+    void aRepairGivesWayOnlyToALostVoterAndAlsoAtTheLimit(boolean lost, String reason) {
+        scenario.with(Setting.REPLICA_SCHEDULE_LIMIT, lost ? 1L : 2L);
+        Operator running = copying(OperatorKind.REPLICA);
+        reportCopy(running, lost ? "1,2*,3d" : "1,2*,3");
+        scenario.store(lost ? "3z3/down" : "3z3/removing");
+        run(5);
+        assertEquals(reason, running.cancelReason());
+    }
+
+    @Test
+    void aPreparedMergeFinishes() {
+        Region source = put(1, "1,2*,3");
+        List<Operator> merge =
+                OperatorFactory.mergePair(cluster, source, put(2, "1,2*,3"), "merge-region");
+        assertTrue(operators.add(merge));
+        Epoch prepared = new Epoch(source.epoch().version() + 1, source.epoch().confVer() + 1);
+        cluster.regions().put(source.toBuilder().epoch(prepared).build());
+        delete(3);
+        run(5);
+        assertEquals(merge, List.copyOf(operators.running()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    1z1 2z1 3z2 4z3/down | 1*,2,3,4dp | remove-unhealthy-orphan-peer RP4
+                    1z1 2z2 3z3/down     | 1*,2,3Ldp  | remove-stuck-learner RP3
+                    """)
+    void aDeadPeerThatIsOfNoUseIsRemoved(String stores, String peers, String done) {
+        assertEquals(done, new Scenario(stores).rules("3 /zone !zone").nextOperator(peers));
     }
 
     private Operator move(Region region, long from, long to) {

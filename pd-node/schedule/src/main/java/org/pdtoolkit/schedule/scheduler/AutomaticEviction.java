@@ -2,30 +2,38 @@ package org.pdtoolkit.schedule.scheduler;
 
 import java.util.List;
 import org.pdtoolkit.schedule.cluster.Cluster;
+import org.pdtoolkit.schedule.operator.OperatorController;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreAssessment;
 import org.pdtoolkit.schedule.store.StoreAssessment.State;
 import org.pdtoolkit.schedule.store.StoreStats;
 
 /**
- * Decides whether a scheduler's list of evicted stores comes from its persisted configuration or
- * from memory.
+ * A scheduler that decides by itself to evict the leaders of one store, and persists that decision.
  *
  * <p>A new PD leader starts the default schedulers before loading their configurations, so the
  * persisted list applies until the scheduler first runs. After that, the list in memory is newer,
  * and a configuration change must not overwrite it with the persisted one.
  */
-final class EvictionState {
-    private final Runnable markStores;
+abstract class AutomaticEviction implements Scheduler {
+    final Cluster cluster;
+    final LeaderEviction eviction;
+
+    /** The id of the evicted store, or 0 if there is none. */
+    long evicted;
+
+    private final OperatorController operators;
     private boolean started;
     private boolean running;
 
-    /**
-     * @param markStores applies the scheduler's evictions to the stores
-     */
-    EvictionState(Runnable markStores) {
-        this.markStores = markStores;
+    AutomaticEviction(Cluster cluster, OperatorController operators) {
+        this.cluster = cluster;
+        this.operators = operators;
+        eviction = new LeaderEviction(cluster, operators, name());
     }
+
+    /** Applies the scheduler's evictions to the stores. */
+    abstract void mark();
 
     /**
      * Restores the persisted list of evicted stores by running {@code fromRecord}. Does nothing
@@ -35,14 +43,31 @@ final class EvictionState {
         if (!running) {
             fromRecord.run();
             if (started) {
-                markStores.run();
+                mark();
             }
         }
     }
 
-    void start() {
+    @Override
+    public void start() {
         started = true;
-        markStores.run();
+        mark();
+    }
+
+    @Override
+    public void stop() {
+        evicted = 0;
+        mark();
+    }
+
+    @Override
+    public boolean limitReached() {
+        return evicted != 0 && ScheduleLimits.leaders(cluster, operators);
+    }
+
+    @Override
+    public Object apiConfig() {
+        return config();
     }
 
     void beginRound() {
