@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.pdtoolkit.server.ReleasedCluster.at;
 import static org.pdtoolkit.server.ReleasedCluster.list;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -21,6 +22,8 @@ import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.tools.storage.Tool;
 import org.pdtoolkit.wire.JsonTree;
+import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
+import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
 /** Follows a real node's event history through the procedures that change its data directory. */
 @Tag("slow")
@@ -83,6 +86,7 @@ class HistoryDataTest {
         List<Object> first;
         try (SingleNode node = new SingleNode(data, "file")) {
             first = awaitStarts(node);
+            Await.until("the replicated start", () -> isReplicated(node, first.get(0)));
         }
         Files.move(data.resolve("history"), folder.resolve("lost"));
         try (SingleNode node = new SingleNode(data, "file")) {
@@ -95,6 +99,20 @@ class HistoryDataTest {
                             .filter(e -> at(e, "text").equals("member pd1 started"))
                             .count());
         }
+    }
+
+    /** The copy is written in the background, and the endpoint also lists those that wait. */
+    private static boolean isReplicated(SingleNode node, Object time) {
+        RangeRequest all =
+                RangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("/pd/"))
+                        .setRangeEnd(ByteString.copyFromUtf8("/pd0"))
+                        .build();
+        return node
+                .call(channel -> KVGrpc.newBlockingStub(channel).range(all))
+                .getKvsList()
+                .stream()
+                .anyMatch(pair -> pair.getKey().toStringUtf8().contains(time + "-"));
     }
 
     /** Writes more hot peers than fit on one page, so that the response is streamed. */
