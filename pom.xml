@@ -38,6 +38,8 @@
     <build.commit>None</build.commit>
 
     <commons-configuration.version>2.15.1</commons-configuration.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <commons-text.version>1.15.0</commons-text.version>
     <commons-lang3.version>3.22.0</commons-lang3.version>
     <commons-statistics.version>1.1</commons-statistics.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
@@ -239,6 +241,16 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
         <version>${commons-lang3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-text</artifactId>
+        <version>${commons-text.version}</version>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>

@@ -13,5 +13,12 @@
 
   <artifactId>pd-units</artifactId>
   <name>pd-units</name>
-  <description>Parsing and formatting of Go durations and byte sizes.</description>
+  <description>Notations and file formats that pd-node and pdctl share.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
+  </dependencies>
 </project>

@@ -31,7 +31,7 @@
       <artifactId>pd-units</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Only the HPACK codec is used, for gRPC. Jetty's and Netty's pull in logging and I/O stacks. -->
+    <!-- HTTP/1.1, and the HPACK codec for gRPC. Jetty's and Netty's pull in logging and I/O stacks. -->
     <dependency>
       <groupId>org.apache.httpcomponents.core5</groupId>
       <artifactId>httpcore5-h2</artifactId>

@@ -474,7 +474,7 @@ await_service() {
 }
 
 await_members() {
-    ((${#missing[@]} > 0)) || quietly wait ctl wait ready --members "${#names[@]}" --limit "$wait_limit"
+    ((${#missing[@]} > 0)) || quietly wait ctl wait ready --members "${#names[@]}" --wait "$wait_limit"
 }
 
 rehearse() {

@@ -128,8 +128,8 @@ class MemberChangesTest {
             vvl  | member promote pd3 --dry-run                | 0 | would promote pd3
             vvl  | member promote pd2                          | 0 | already a voter
             vvl  | member promote pd33                         | 3 | did you mean pd3?
-            vvu  | member promote pd3 --wait 1ms               | 7 | has not started
-            vvx  | member promote pd3 --wait 1ms               | 7 | pd3 is not healthy
+            vvu  | member promote pd3 --wait 1ms                | 7 | has not started
+            vvx  | member promote pd3 --wait 1ms                | 7 | pd3 is not healthy
             vvv  | member update pd3 --peer-urls http://n:1 --dry-run | 0 | would update pd3
             vvd  | member update pd3 --peer-urls http://n:1 --dry-run | 0 | would update pd3
             vl   | member update pd2 --peer-urls http://n:1 --dry-run | 0 | would update pd2
@@ -140,7 +140,7 @@ class MemberChangesTest {
             vvv  | member update pd9 --peer-urls http://n:1    | 3 | no member named pd9
             vvv  | member update pd3 --peer-urls n:1           | 2 | not a valid peer URL
             vvv  | member update pd3 --all                     | 2 | either NAME
-            vvv  | member update --all                         | 7 | needs pd-node 0.4.0
+            vvv  | member update --all                         | 7 | needs pd-node
             vvv  | member delete name nope --dry-run           | 3 | no member named 'nope'
             vvv  | member delete id 5 --dry-run                | 3 | prefix 0x
             vvv  | member delete id 29fd00000000a002 --dry-run | 0 | pd2 would be removed
@@ -157,8 +157,8 @@ class MemberChangesTest {
             vvl  | member list --jq map(.is_learner)           | 0 | [false,false,true]
             vvd  | member list --jq map(.start_timestamp)      | 0 | [5,5,null]
             vvv  | wait ready --members 3 --caught-up          | 0 | Success
-            vv   | wait ready --members 3 --limit 1ms          | 5 | 2 of 3 members have joined
-            vvu  | wait ready --limit 1ms                      | 5 | has not started
+            vv   | wait ready --members 3 --wait 1ms           | 5 | 2 of 3 members have joined
+            vvu  | wait ready --wait 1ms                       | 5 | has not started
             vvv  | wait ready --members 0                      | 2 | expected 1 to 999
             vv   | log --jq .pd2                               | 0 | warn
             vv   | log debug pd22                              | 3 | did you mean pd2?
@@ -185,7 +185,7 @@ class MemberChangesTest {
         String learner = "{\"name\":\"pd3\",\"is_learner\":true,\"joining\":" + joining + "}";
         pd.get("v1/admin/peers", "{\"members\":[" + learner + "]}");
 
-        Cli cli = run("wait ready --limit 1ms");
+        Cli cli = run("wait ready --wait 1ms");
 
         assertEquals(exit, cli.exit(), cli.err());
         assertEquals(joining, cli.err().contains("pd3 is still joining"), cli.err());
@@ -193,8 +193,8 @@ class MemberChangesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "vvu, '', wait ready --limit 1ms, 5",
-        "vvx, pd3, wait ready --limit 1ms, 5",
+        "vvu, '', wait ready --wait 1ms, 5",
+        "vvx, pd3, wait ready --wait 1ms, 5",
         "vvu, '', member add pd4 http://h4:2380, 0",
         "vvx, pd3, member add pd4 http://h4:2380 --learner, 0",
         "vvu, '', member add pd3 http://h3:2380 --learner, 7",

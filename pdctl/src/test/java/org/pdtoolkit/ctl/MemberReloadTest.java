@@ -87,7 +87,7 @@ class MemberReloadTest {
             textBlock =
                     """
                     409 | configuration rejected: lease | rejected    | 7 | stays in force
-                    404 | 404 page not found            | unsupported | 1 | pd-node before 0.4.0
+                    404 | 404 page not found            | unsupported | 1 | it is a pd-server
                     403 | needs role admin              | failed      | 8 | needs role admin
                     421 | for another member            | failed      | 1 | for another member
                     200 | {}                            | failed      | 1 | not a reload result

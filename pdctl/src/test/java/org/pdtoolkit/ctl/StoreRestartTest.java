@@ -71,7 +71,7 @@ class StoreRestartTest {
     @CsvSource({
         "store maintenance begin 1 --for 48h --wait 36h, 0",
         "store maintenance begin 1 --for 169h, 2",
-        "store maintenance begin 1 --limit 36h, 0",
+        "store maintenance begin 1 --wait 36h, 0",
         "store maintenance begin 1 --wait=36h, 0",
         "store maintenance begin 1 --wait 0s, 2"
     })
@@ -133,7 +133,7 @@ class StoreRestartTest {
         assertExit(
                 5,
                 "its start time is unchanged",
-                restart("--limit 3s", "[ $STORE_ID = 1 ] || " + RESTART));
+                restart("--wait 3s", "[ $STORE_ID = 1 ] || " + RESTART));
 
         assertEquals("00", restarts());
         assertEquals(Map.of(), pd.maintenance);
@@ -141,8 +141,7 @@ class StoreRestartTest {
 
     @Test
     void aCommandThatHangsIsEnded() {
-        assertExit(
-                5, "still running at the --wait limit", restart("--limit 1ms", "exec sleep 600"));
+        assertExit(5, "still running at the --wait limit", restart("--wait 1ms", "exec sleep 600"));
 
         assertEquals(Map.of(), pd.maintenance);
     }
@@ -159,8 +158,8 @@ class StoreRestartTest {
         pd.cause = cause;
         pd.faults.add(fault);
 
-        assertExit(exit, text, restart("--limit 1ms", RESTART));
-        assertExit(exit, text, run("store maintenance begin 1 --limit 1ms"));
+        assertExit(exit, text, restart("--wait 1ms", RESTART));
+        assertExit(exit, text, run("store maintenance begin 1 --wait 1ms"));
 
         assertEquals("00", restarts());
         assertEquals(Map.of(), pd.maintenance);
@@ -172,8 +171,8 @@ class StoreRestartTest {
         pd.faults.add("leading");
 
         assertExit(7, "store 2 is in maintenance", restart("", RESTART));
-        assertExit(5, "by ana", run("store maintenance begin 1 2 --limit 1ms"));
-        assertExit(5, "leaders left", run("store maintenance begin 1 --limit 1ms"));
+        assertExit(5, "by ana", run("store maintenance begin 1 2 --wait 1ms"));
+        assertExit(5, "leaders left", run("store maintenance begin 1 --wait 1ms"));
 
         assertEquals(Map.of("2", "ana"), pd.maintenance);
         assertEquals("00", restarts());
@@ -188,7 +187,7 @@ class StoreRestartTest {
 
         for (String wait : List.of("wait restart 1", "store maintenance end 1 --force")) {
             // The first poll never succeeds, and a slow machine may have no time for a second.
-            Cli waited = run(wait + " --limit 400ms");
+            Cli waited = run(wait + " --wait 400ms");
             assertEquals(5, waited.exit(), waited.err());
             assertTrue(
                     waited.err().matches("(?s).*timed out: store 1 (" + text + "|has not sent).*"),
@@ -201,11 +200,11 @@ class StoreRestartTest {
 
     @Test
     void waitRestartNeedsAnotherStartTime() {
-        assertExit(5, "start time is unchanged", run("wait restart 1 --limit 1ms"));
+        assertExit(5, "start time is unchanged", run("wait restart 1 --wait 1ms"));
         assertExit(
                 5,
                 "start time is unchanged",
-                run("wait restart 1 --previous-start 100 --limit 1ms"));
+                run("wait restart 1 --previous-start 100 --wait 1ms"));
         pd.maintenance.put("1", "ana");
         assertEquals(0, run("wait restart 1 --previous-start 99").exit());
     }

@@ -78,7 +78,7 @@ class StuckSchedulingTest {
     }
 
     private void assertTimesOut(String condition, String... texts) {
-        Cli cli = run("wait " + condition + " --limit 1ms");
+        Cli cli = run("wait " + condition + " --wait 1ms");
         assertEquals(5, cli.exit(), cli.err());
         assertFalse(cli.err().contains("\\u"), cli.err());
         for (String text : texts) {

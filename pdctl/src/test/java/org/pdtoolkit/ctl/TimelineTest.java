@@ -405,8 +405,8 @@ class TimelineTest {
 
         assertEquals(
                 List.of(
-                        "03:00:00 missing from 2025-03-01 03:00:00 to 04:00:00 UTC: pd-server and"
-                                + " pd-node before 0.4.0 keep no history"),
+                        "03:00:00 missing from 2025-03-01 03:00:00 to 04:00:00 UTC: pd-server"
+                                + " keeps no history"),
                 lines("events" + HOUR));
         assertTrue(run("events" + HOUR).err().contains("this period is incomplete"));
     }

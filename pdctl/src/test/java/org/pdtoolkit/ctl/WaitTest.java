@@ -41,7 +41,7 @@ class WaitTest {
         pd.on("GET /pd/api/v1/operators", 200, "[\"x\",\"y\"]")
                 .on("GET " + StoreStatus.PATH, 200, "{\"stores\":[]}");
 
-        Cli cli = Cli.run("-u", pd.url(), "wait", "idle", "--limit", "10ms");
+        Cli cli = Cli.run("-u", pd.url(), "wait", "idle", "--wait", "10ms");
 
         assertEquals(5, cli.exit(), cli.err());
         assertTrue(cli.err().contains("timed out: 2 operators are running"), cli.err());

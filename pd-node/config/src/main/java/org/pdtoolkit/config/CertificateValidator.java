@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.pdtoolkit.net.tls.CommonName;
 import org.pdtoolkit.net.tls.OwnCertificate;
-import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.units.CertificateSummary;
+import org.pdtoolkit.units.TlsFileException;
 
 /**
  * Finds the reasons for which other members and clients would fail to connect over TLS.

@@ -288,10 +288,6 @@ public final class NodeConfig {
         return get(HistoryKeys.RETENTION);
     }
 
-    public boolean warmUp() {
-        return get(TuningKeys.WARM_UP);
-    }
-
     public boolean tsoFastPath() {
         return get(TuningKeys.TSO_FAST_PATH);
     }

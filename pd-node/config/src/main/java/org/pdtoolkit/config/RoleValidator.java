@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.pdtoolkit.net.tls.CommonName;
-import org.pdtoolkit.net.tls.PemFile;
-import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.units.PemFile;
+import org.pdtoolkit.units.TlsFileException;
 
 /** Finds role grants that would lock callers out, have no effect, or can be bypassed. */
 final class RoleValidator {

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.pdtoolkit.net.auth.JwtTokens;
 import org.pdtoolkit.net.tls.CipherSuites;
 import org.pdtoolkit.net.tls.TlsContexts;
-import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.storage.support.FileAccess;
+import org.pdtoolkit.units.TlsFileException;
 
 /** Validates certificates, keys and token options by loading the files as a real start would. */
 final class SecurityValidator {

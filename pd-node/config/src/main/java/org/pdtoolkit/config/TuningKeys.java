@@ -14,9 +14,7 @@ final class TuningKeys {
     static final ConfigKey<Boolean> WARM_UP =
             key("warm-up", ConfigType.bool(), Group.TUNING)
                     .defaults("true")
-                    .doc(
-                            "Warm up the JVM of a follower for its first term as leader: load the"
-                                    + " cluster's records once.")
+                    .doc("Accepted, but has no effect.")
                     .register(LIST::add);
 
     static final ConfigKey<Boolean> TSO_FAST_PATH =

@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.pdtoolkit.member.start.RequiredFeature;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.Fuse;
 import org.pdtoolkit.storage.support.WatchedFiles;
@@ -24,7 +23,6 @@ import org.pdtoolkit.storage.support.WatchedFiles;
  */
 final class DirectoryKeeper implements AutoCloseable {
     private static final Logger LOG = LogManager.getLogger(DirectoryKeeper.class);
-    private static final int FORMAT_BYTES_MAX = 4_096;
 
     private final Path directory;
     private final Path lock;
@@ -34,7 +32,6 @@ final class DirectoryKeeper implements AutoCloseable {
     // Each is null if the file did not exist at the start.
     private BasicFileAttributes directoryAtStart;
     private BasicFileAttributes lockAtStart;
-    private BasicFileAttributes formatRead;
     private byte[] formatContent;
 
     // The lock file that replaces the backend's own, or null.
@@ -53,7 +50,7 @@ final class DirectoryKeeper implements AutoCloseable {
         try {
             directoryAtStart = WatchedFiles.attributes(directory).orElse(null);
             lockAtStart = WatchedFiles.attributes(lock).orElse(null);
-            keepFormat();
+            formatContent = Files.exists(format) ? Files.readAllBytes(format) : null;
         } catch (IOException e) {
             LOG.warn("the loss of {} may not be noticed: {}", directory, e.toString());
         }
@@ -84,7 +81,10 @@ final class DirectoryKeeper implements AutoCloseable {
             }
             lockAgain();
         }
-        keepFormat();
+        if (formatContent != null && WatchedFiles.attributes(format).isEmpty()) {
+            DurableFiles.replace(format, formatContent);
+            LOG.warn("{} was deleted, and is written again", format);
+        }
     }
 
     private boolean isHeld(Optional<BasicFileAttributes> file) {
@@ -115,22 +115,6 @@ final class DirectoryKeeper implements AutoCloseable {
             }
         }
         LOG.warn("{} was deleted or replaced, and is locked again; do not delete it", lock);
-    }
-
-    /** The node replaces the file when its required features change, under this lock. */
-    private void keepFormat() throws IOException {
-        synchronized (RequiredFeature.class) {
-            Optional<BasicFileAttributes> now = WatchedFiles.attributes(format);
-            if (now.isEmpty() && formatContent != null) {
-                DurableFiles.replace(format, formatContent);
-                LOG.warn("{} was deleted, and is written again", format);
-            } else if (now.isPresent()
-                    && now.get().size() <= FORMAT_BYTES_MAX
-                    && (!isSame(now, formatRead) || now.get().size() != formatRead.size())) {
-                formatContent = Files.readAllBytes(format);
-                formatRead = now.get();
-            }
-        }
     }
 
     /** Releases the lock that {@link #check} has taken. */

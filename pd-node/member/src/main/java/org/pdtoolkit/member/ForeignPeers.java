@@ -188,7 +188,7 @@ final class ForeignPeers {
     private static String describe(HistoryStamp stamp) {
         return stamp.lineage().hasBegun() || stamp.isPending()
                 ? HistoryFormat.describe(stamp.lineage().history())
-                : "unknown (release 0.3.0 or earlier)";
+                : "unknown";
     }
 
     private static String hint(ForeignPeer peer, HistoryStamp mine) {

@@ -41,7 +41,6 @@ import org.pdtoolkit.member.start.LostDataGuard;
 import org.pdtoolkit.member.start.NodeOptions;
 import org.pdtoolkit.member.start.RuntimeOptions;
 import org.pdtoolkit.member.start.StartDecision;
-import org.pdtoolkit.member.start.StopMarker;
 import org.pdtoolkit.raft.RaftNode;
 import org.pdtoolkit.storage.AppliedState;
 import org.pdtoolkit.storage.LogStore;
@@ -194,7 +193,6 @@ final class NodeParts {
                     identity.memberId(),
                     this::checkForce,
                     index -> history.forcedEntries(stored, index));
-            StopMarker.onAbsent(options.dataDir());
             history.load(stored);
             return new RaftLog(stored, applied);
         } catch (RuntimeException e) {

@@ -46,8 +46,7 @@ class HistoryStampTest {
                 HistoryStamp.of(Lineage.NONE.successor(Origin.RESTORE, 57).begin(9, 500, 2), PD));
         all.put("upgraded", HistoryStamp.of(Lineage.upgraded(1, PD), PD));
         all.put("other-upgraded", HistoryStamp.of(Lineage.upgraded(1, 8), 8));
-        all.put("0.3.0", HistoryStamp.ofOldRelease(0));
-        all.put("other-0.3.0", HistoryStamp.ofOldRelease(8));
+
         return all;
     }
 
@@ -58,7 +57,7 @@ class HistoryStampTest {
                     """
             empty          | empty          | accepts
             empty          | first          | accepts
-            empty          | 0.3.0          | accepts
+            empty          | upgraded       | accepts
             empty          | pending        | refuses
             empty          | restored       | refuses
             empty          | forced         | refuses
@@ -68,7 +67,6 @@ class HistoryStampTest {
             lost-term-3    | first          | accepts
             first          | first          | accepts
             unrelated      | first          | refuses
-            first          | 0.3.0          | refuses
             first          | upgraded       | accepts
             first          | other-upgraded | refuses
             forced         | upgraded       | refuses
@@ -77,7 +75,7 @@ class HistoryStampTest {
             pending        | restored       | accepts
             pending        | other-file     | refuses
             other-file     | restored       | refuses
-            restored       | 0.3.0          | refuses
+            restored       | other-upgraded | refuses
             restored       | first          | supersedes
             restored       | unrelated      | refuses
             restored-again | restored       | supersedes
@@ -87,8 +85,6 @@ class HistoryStampTest {
             forced         | first          | supersedes
             forced-twice   | first          | supersedes
             forced-too     | forced         | refuses
-            upgraded       | 0.3.0          | accepts
-            upgraded       | other-0.3.0    | refuses
             upgraded       | other-upgraded | refuses
             """)
     void comparesBothWays(String left, String right, String relation) {

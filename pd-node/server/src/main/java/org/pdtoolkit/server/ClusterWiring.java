@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import org.pdtoolkit.cluster.assembly.AssemblyListener;
 import org.pdtoolkit.cluster.assembly.ClusterAssembly;
 import org.pdtoolkit.cluster.assembly.ClusterExecutors;
-import org.pdtoolkit.cluster.assembly.ClusterReaders;
 import org.pdtoolkit.cluster.history.History;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.record.ConfigDocument;
@@ -28,7 +27,6 @@ import org.pdtoolkit.cluster.store.ClusterTimestamps;
 import org.pdtoolkit.cluster.store.StoreDirectory;
 import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.ReplicatedKv;
-import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.net.port.NodeInfo;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.work.BackgroundPool;
@@ -72,9 +70,6 @@ final class ClusterWiring implements Wiring {
     private static final int STOP_MILLIS = 2_000;
     private static final int SURVEYS_WAITING_MAX = 1;
 
-    /** Delays the JVM warm-up so that it does not compete with startup for the CPU. */
-    private static final int WARM_UP_MILLIS = 5_000;
-
     private static final int VERSION_MILLIS = 5_000;
     private static final int HEAP_CHECK_MILLIS = 1_000;
 
@@ -100,12 +95,9 @@ final class ClusterWiring implements Wiring {
     private final BackgroundPool readPool =
             new BackgroundPool("http-read", READ_THREADS, READS_QUEUED_MAX);
 
-    /** Background pool that scans all regions to compute metrics, and rehearses a term. */
+    /** Background pool that scans all regions to compute metrics. */
     private final BackgroundPool surveys =
             new BackgroundPool("region-survey", 1, SURVEYS_WAITING_MAX);
-
-    /** Whether this process has loaded the cluster's records, as leader or as a rehearsal. */
-    private volatile boolean recordsLoaded;
 
     /**
      * The keys whose stored values were last reported as unreadable, kept to detect when a value
@@ -337,26 +329,6 @@ final class ClusterWiring implements Wiring {
                 ClusterMetrics.READ_MILLIS,
                 () -> metrics.read().thenRun(heartbeats::removeOutdated));
         node.threads().every(UNREADABLE_KEYS_INTERVAL, () -> cluster.query(this::reportUnreadable));
-        if (node.config().warmUp()) {
-            every(WARM_UP_MILLIS, this::rehearseTerm);
-        }
-    }
-
-    /**
-     * Loads the records once on a follower. A failure only leaves the JVM cold until the next try.
-     */
-    private void rehearseTerm() {
-        if (recordsLoaded || placement.leader().isEmpty()) {
-            return;
-        }
-        StoreSnapshot local = new StoreSnapshot(node.runtime().kv()::range, 0);
-        KeyPath keys = new KeyPath(placement.clusterId());
-        CompletableFuture<?> unused =
-                surveys.submit(
-                                () ->
-                                        ClusterReaders.rehearse(
-                                                local, keys, SystemClock.INSTANCE::wallMillis))
-                        .thenAccept(state -> state.ifPresent(loaded -> recordsLoaded = true));
     }
 
     private Void reportUnreadable(Scheduling state) {
@@ -414,7 +386,6 @@ final class ClusterWiring implements Wiring {
     private final class Listener implements AssemblyListener {
         @Override
         public void onStart(Scheduling scheduling) {
-            recordsLoaded = true;
             scheduling.cluster().failures().listener(failures);
             metrics.onSchedulingStarted(scheduling);
         }

@@ -13,7 +13,6 @@ import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.RoleKeys;
 import org.pdtoolkit.config.TlsSettings;
 import org.pdtoolkit.net.tls.TlsContexts;
-import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.net.tls.TlsRules;
 import org.pdtoolkit.pdapi.http.member.ReloadEndpoints.RejectedException;
@@ -21,6 +20,7 @@ import org.pdtoolkit.pdapi.http.member.ReloadEndpoints.Reloader;
 import org.pdtoolkit.pdapi.http.member.ReloadEndpoints.Result;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.server.settings.FileSettings;
+import org.pdtoolkit.units.TlsFileException;
 
 /**
  * Rereads the configuration and applies the settings that can change at run time: all of them, or

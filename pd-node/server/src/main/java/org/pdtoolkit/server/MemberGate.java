@@ -8,15 +8,12 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.etcdapi.grpc.EtcdServices;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
@@ -35,9 +32,7 @@ import org.pdtoolkit.net.port.OpenCalls;
 import org.pdtoolkit.net.port.WaitingCalls;
 import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.pdapi.grpc.Forwarding;
-import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.wire.ErrorCatalogue;
-import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.etcdserverpb.AuthGrpc;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
@@ -248,7 +243,7 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
                     && member.id() != group.memberId()
                     && !member.learner()) {
                 MemberProbe.historyWithQuorum(probes.to(member), quorumNanos)
-                        .thenAccept(found -> found.ifPresent(history -> onQuorum(member, history)));
+                        .thenAccept(found -> found.ifPresent(this::onQuorum));
             }
         }
     }
@@ -260,31 +255,6 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
             watches.endAll(useAnother(state));
         }
         return state;
-    }
-
-    /** Releases before 0.10.0 name their history only over HTTP. */
-    private void onQuorum(Member member, String history) {
-        if (!history.isEmpty()) {
-            onQuorum(history);
-            return;
-        }
-        probes.send(
-                        member,
-                        PdApi.V1 + "/admin/identity",
-                        HttpRequest.newBuilder().timeout(Duration.ofNanos(quorumNanos)),
-                        HttpResponse.BodyHandlers.ofByteArray())
-                .thenAccept(
-                        reply -> {
-                            if (JsonTree.parse(Bytes.wrap(reply.body()))
-                                            instanceof Map<?, ?> identity
-                                    && identity.get("history") instanceof Map<?, ?> fields) {
-                                onQuorum(
-                                        history(
-                                                Long.parseUnsignedLong((String) fields.get("id")),
-                                                Long.parseUnsignedLong(
-                                                        (String) identity.get("cluster_id"))));
-                            }
-                        });
     }
 
     /** A cluster that was bootstrapped again has the same Raft cluster id and member ids. */
@@ -301,11 +271,9 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
     }
 
     private String history() {
-        return history(group.history().id(), node.runtime().storedPdClusterId());
-    }
-
-    private static String history(long id, long pdClusterId) {
-        return Long.toHexString(id) + "/" + Long.toHexString(pdClusterId);
+        return Long.toHexString(group.history().id())
+                + "/"
+                + Long.toHexString(node.runtime().storedPdClusterId());
     }
 
     @Override

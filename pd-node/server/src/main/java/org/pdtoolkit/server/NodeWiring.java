@@ -66,7 +66,6 @@ record NodeWiring(List<Wiring> all, Optional<PlacementWiring> placement) {
                         new KeyspaceWiring(node, placement, cluster),
                         new DiagnosticsWiring(node),
                         new GcWiring(node, placement, cluster),
-                        new RequiredFeaturesWiring(node),
                         new ResourceGroupWiring(node, placement, cluster),
                         new MetaStorageWiring(placement, etcd.guardedKv()));
         return new NodeWiring(all, Optional.of(placement));

@@ -7,10 +7,10 @@ import org.pdtoolkit.member.MemberRemovedException;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RetriableStartException;
 import org.pdtoolkit.net.port.PortException;
-import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.server.observe.LogFileException;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.FileAccess;
+import org.pdtoolkit.units.TlsFileException;
 
 /**
  * The reason for a failed start, as the user and systemd need it.

@@ -32,7 +32,6 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.access.Role;
 import org.pdtoolkit.member.peer.PeerHttpClient;
 import org.pdtoolkit.net.tls.CommonName;
-import org.pdtoolkit.net.tls.PemFile;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.pdapi.access.EndpointTable;
@@ -40,6 +39,7 @@ import org.pdtoolkit.server.ApiClient.Response;
 import org.pdtoolkit.server.GuardRows.Row;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.units.PemFile;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Tests how real members with mutual TLS identify callers, and what they audit. */

@@ -1,8 +1,5 @@
 package org.pdtoolkit.units;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -14,22 +11,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.Charsets;
+import org.apache.commons.io.input.BOMInputStream;
 
-/**
- * Reads text files that may start with a byte order mark, as written by some editors and
- * PowerShell. The default encoding is UTF-8.
- */
+/** Reads text as UTF-8, or in the encoding that its byte order mark names. */
 public final class BomText {
     private BomText() {}
 
-    /**
-     * Returns a reader that decodes the stream according to its byte order mark. The reader never
-     * waits for more input than it needs, because the input may be interactive.
-     */
+    /** Returns a reader that replaces invalid bytes. Blocks for the first three bytes. */
     public static BufferedReader reader(InputStream in) throws IOException {
-        InputStream bytes = new BufferedInputStream(in);
-        Charset charset = charset(bytes);
-        return new BufferedReader(new InputStreamReader(bytes, charset));
+        BOMInputStream bytes = withoutMark(in);
+        return new BufferedReader(new InputStreamReader(bytes, charset(bytes)));
     }
 
     /**
@@ -43,36 +36,27 @@ public final class BomText {
 
     /** Like {@link #read}, for the content of a file. */
     public static String decode(byte[] content) throws IOException {
-        InputStream bytes = new ByteArrayInputStream(content);
-        Charset charset = charset(bytes);
-        return charset.newDecoder().decode(ByteBuffer.wrap(bytes.readAllBytes())).toString();
+        BOMInputStream bytes = withoutMark(new ByteArrayInputStream(content));
+        return charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes.readAllBytes())).toString();
     }
 
     /** Appends to a file in its existing encoding, creating the file if needed. */
     public static void append(Path file, String text) throws IOException {
-        Charset charset = UTF_8;
-        if (Files.exists(file)) {
-            try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
-                charset = charset(in);
-            }
-        }
+        byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+        Charset charset = charset(withoutMark(new ByteArrayInputStream(content)));
         Files.writeString(
                 file, text, charset, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
-    /** Consumes the byte order mark, if any, and returns the encoding. */
-    private static Charset charset(InputStream bytes) throws IOException {
-        bytes.mark(3);
-        Charset charset =
-                switch (bytes.read()) {
-                    case 0xEF -> bytes.read() == 0xBB && bytes.read() == 0xBF ? UTF_8 : null;
-                    case 0xFF -> bytes.read() == 0xFE ? StandardCharsets.UTF_16LE : null;
-                    case 0xFE -> bytes.read() == 0xFF ? StandardCharsets.UTF_16BE : null;
-                    default -> null;
-                };
-        if (charset == null) {
-            bytes.reset();
-        }
-        return charset == null ? UTF_8 : charset;
+    private static BOMInputStream withoutMark(InputStream in) throws IOException {
+        return BOMInputStream.builder()
+                .setInputStream(in)
+                .setByteOrderMarks(
+                        ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+                .get();
+    }
+
+    private static Charset charset(BOMInputStream bytes) throws IOException {
+        return Charsets.toCharset(bytes.getBOMCharsetName(), StandardCharsets.UTF_8);
     }
 }

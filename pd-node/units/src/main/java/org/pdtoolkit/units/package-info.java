@@ -5,9 +5,9 @@
  * org.pdtoolkit.units.NodeDefaults} has the defaults in which pd-node differs from them. {@link
  * org.pdtoolkit.units.DnsNames} compares host names as Go does, and {@link
  * org.pdtoolkit.units.CertificateChains} follows a certificate to its CA. {@link
- * org.pdtoolkit.units.PrivateKeys} parses a key and matches it with its certificate. {@link
- * org.pdtoolkit.units.Secrets} hides passwords in logs, audit records and bundles.
+ * org.pdtoolkit.units.PemFile} reads certificates and keys. {@link org.pdtoolkit.units.Secrets}
+ * hides passwords in logs, audit records and bundles.
  *
- * <p>The package depends only on the JDK, so every module of pd-node may use it.
+ * <p>The package depends only on the JDK and Commons IO, so every module of pd-node may use it.
  */
 package org.pdtoolkit.units;

@@ -2,10 +2,14 @@ package org.pdtoolkit.ctl.cli;
 
 import java.util.Collection;
 import java.util.Locale;
+import org.apache.commons.text.similarity.DamerauLevenshteinDistance;
 
 /** Finds the "did you mean" suggestion for a mistyped word. */
 public final class ClosestMatch {
     private static final int SHORT_WORD = 5;
+
+    /** Swapping two adjacent characters counts as one edit. */
+    private static final DamerauLevenshteinDistance DISTANCE = new DamerauLevenshteinDistance();
 
     private ClosestMatch() {}
 
@@ -17,7 +21,7 @@ public final class ClosestMatch {
         int distanceMax = word.length() < SHORT_WORD ? 1 : Math.max(2, word.length() / 3);
         int bestDistance = distanceMax + 1;
         for (String candidate : known) {
-            int distance = distance(word, candidate);
+            int distance = DISTANCE.apply(word, candidate);
             boolean begun = word.length() >= 2 && candidate.startsWith(word);
             if (begun) {
                 distance = Math.min(distance, 1);
@@ -30,35 +34,5 @@ public final class ClosestMatch {
             }
         }
         return best;
-    }
-
-    /** Returns the edit distance. Swapping two adjacent characters counts as one edit. */
-    static int distance(String a, String b) {
-        int[] before = new int[b.length() + 1];
-        int[] previous = new int[b.length() + 1];
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int[] recycled = before;
-            before = previous;
-            previous = row;
-            row = recycled;
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int change = a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1;
-                int least =
-                        Math.min(previous[j - 1] + change, Math.min(previous[j], row[j - 1]) + 1);
-                if (i > 1
-                        && j > 1
-                        && a.charAt(i - 1) == b.charAt(j - 2)
-                        && a.charAt(i - 2) == b.charAt(j - 1)) {
-                    least = Math.min(least, before[j - 2] + 1);
-                }
-                row[j] = least;
-            }
-        }
-        return row[b.length()];
     }
 }

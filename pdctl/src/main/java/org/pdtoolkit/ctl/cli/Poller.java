@@ -20,9 +20,6 @@ import org.pdtoolkit.ctl.text.Durations;
 public record Poller(PdClient client, Duration limit, Consumer<String> progress) {
     public static final String WAIT = "--wait";
 
-    /** The other spelling of {@link #WAIT} in the commands that call {@link #withLimit}. */
-    private static final String LIMIT = "--limit";
-
     private static final Duration WAIT_MAX = Duration.ofDays(365);
 
     private static final long PAUSE_MILLIS = 500;
@@ -30,15 +27,11 @@ public record Poller(PdClient client, Duration limit, Consumer<String> progress)
     /** A reason that differs from the last only in its numbers is reported this often. */
     private static final Duration COUNT_INTERVAL = Duration.ofSeconds(5);
 
-    /** Adds the option {@code --wait} to a command that also accepts it as {@code --limit}. */
-    public static CommandNode withLimit(CommandNode node, String description) {
+    /** Adds the option {@code --wait} to a command. */
+    public static CommandNode withWait(CommandNode node, String description) {
         return node.add(
                 new CommandNode.Flag(
-                        List.of(LIMIT, WAIT),
-                        "TIME",
-                        description,
-                        List.of("1m", "10m", "1h"),
-                        false));
+                        List.of(WAIT), "TIME", description, List.of("1m", "10m", "1h"), false));
     }
 
     /** Returns the value of {@code --wait}. */

@@ -11,7 +11,6 @@ import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.cli.ShellWords;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.ProxyFallback;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.ctl.model.UnregisteredStores;
@@ -40,7 +39,6 @@ public final class CommandRunner implements Session.Runner {
     /** Runs the process's command line. Never throws. */
     public static ExitCode start(Console console, String[] words, Starter starter) {
         Session session = new Session(new CommandRunner(), console, Settings.BUILT_IN);
-        ProxyFallback.onFirstUse(console::note);
         try {
             ConfigFile config = ConfigFile.read(console);
             session =

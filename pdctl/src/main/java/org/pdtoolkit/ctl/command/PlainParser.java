@@ -30,17 +30,19 @@ final class PlainParser {
         for (int i = 0; i < words.length; i++) {
             String word = words[i];
             if (word.startsWith("-")) {
-                CommandNode.Flag flag = flag(word);
+                int equals = word.startsWith("--") ? word.indexOf('=') : -1;
+                CommandNode.Flag flag = flag(equals < 0 ? word : word.substring(0, equals));
                 if (flag == null || flag.name().equals(GlobalOptions.HELP)) {
                     return null;
                 }
                 String value = "";
-                if (flag.label() != null) {
-                    i++;
-                    value = i < words.length ? words[i] : "";
-                    if (value.isEmpty() || value.startsWith("-")) {
-                        return null;
-                    }
+                if (equals >= 0) {
+                    value = word.substring(equals + 1);
+                } else if (flag.label() != null && ++i < words.length) {
+                    value = words[i];
+                }
+                if (flag.label() == null ? equals >= 0 : value.isEmpty() || value.startsWith("-")) {
+                    return null;
                 }
                 flags.computeIfAbsent(flag.name(), name -> new ArrayList<>()).add(value);
             } else if (!take(word)) {

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import org.pdtoolkit.ctl.cli.Action;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
+import org.pdtoolkit.ctl.cli.ListOptions;
+import org.pdtoolkit.ctl.cli.Poller;
 import org.pdtoolkit.ctl.client.CtlException;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -151,6 +153,8 @@ final class UsageErrors {
         String nearest = name.startsWith("--") ? ClosestMatch.to(name, known) : "";
         if (name.matches("--(json|yaml|csv)")) {
             nearest = "-o " + name.substring(2);
+        } else if (name.equals(ListOptions.LIMIT) && known.contains(Poller.WAIT)) {
+            nearest = Poller.WAIT;
         }
         String path = path(spec);
         return CtlException.usage(

@@ -177,7 +177,7 @@ final class GapFinder {
             return new Gap(period, "", otherwise, Gap.Cause.NOT_RECORDED);
         }
         if (reads.stream().allMatch(MemberRead::unsupported)) {
-            return new Gap(period, "", "pd-server and pd-node before 0.4.0 keep no history");
+            return new Gap(period, "", "pd-server keeps no history");
         }
         return new Gap(
                 period,

@@ -39,7 +39,7 @@ class PlainParserTest {
                 most.append(flag.label() == null ? "" : " v");
             }
             lines.add(least.toString());
-            lines.add("-u a,b --debug " + most + " --timeout 1s --timeout 2s -o json");
+            lines.add("-u a,b --debug " + most + " --timeout 1s --timeout=2s --jq=.a=1 -o json");
         }
         node.children().forEach((name, child) -> add(child, path + " " + name, lines));
     }
@@ -70,7 +70,8 @@ class PlainParserTest {
                 "member leader_priority pd1",
                 "member leader_priority pd1 -1",
                 "member -uhttp://a",
-                "member --output=json",
+                "member --output=",
+                "member --debug=false",
                 "member -o",
                 "member -o --debug",
                 "store 1 label",

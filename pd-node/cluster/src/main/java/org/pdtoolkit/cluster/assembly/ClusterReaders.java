@@ -1,7 +1,6 @@
 package org.pdtoolkit.cluster.assembly;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
@@ -19,11 +18,9 @@ import org.pdtoolkit.cluster.store.MaintenanceRecords;
 import org.pdtoolkit.cluster.store.RecoveredRecords;
 import org.pdtoolkit.cluster.store.StoreConfigRecords;
 import org.pdtoolkit.cluster.store.StoreRecords;
-import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.placement.RecordReader;
 import org.pdtoolkit.placement.Records;
 import org.pdtoolkit.placement.cluster.RecordReaders;
-import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.schedule.Scheduling;
 import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.cluster.PeerIds;
@@ -73,25 +70,6 @@ public final class ClusterReaders {
         Scheduling state = new Scheduling(new Cluster(() -> PeerIds.NONE, new SplittableRandom(0)));
         new RecordReaders(readers, state).apply(records.paths(), records);
         return state;
-    }
-
-    /**
-     * Loads the records of the local store into a private scheduling state, as a new PD leader
-     * does. A follower does this once, so that its first term does not run this code for the first
-     * time while clients wait. Writes nothing.
-     *
-     * @return the state, or empty if the cluster is not bootstrapped
-     */
-    public static Optional<Scheduling> rehearse(
-            StoreSnapshot store, KeyPath keys, LongSupplier wallMillis) {
-        if (store.get(keys.of(KeyPath.CLUSTER)) == null) {
-            return Optional.empty();
-        }
-        Scheduling state = new Scheduling(new Cluster(() -> PeerIds.NONE, new SplittableRandom(0)));
-        RecordReaders readers = new RecordReaders(new ClusterReaders(wallMillis).all(), state);
-        Records records = Records.of(readers.load(store, keys));
-        readers.apply(records.paths(), records);
-        return Optional.of(state);
     }
 
     /**

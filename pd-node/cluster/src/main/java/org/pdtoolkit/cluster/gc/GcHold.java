@@ -1,21 +1,14 @@
 package org.pdtoolkit.cluster.gc;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
-import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
-import org.pdtoolkit.kv.StoreSnapshot;
 import org.pdtoolkit.placement.Recovery;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.placement.tso.Timestamps;
 import org.pdtoolkit.wire.ApiException;
 import org.pdtoolkit.wire.DataErrors;
-import org.pdtoolkit.wire.keyspacepb.KeyspaceMeta;
-import org.pdtoolkit.wire.keyspacepb.KeyspaceState;
 
 /**
  * The state in which PD withholds a GC safe point from the stores. After a restore or
@@ -60,32 +53,6 @@ public record GcHold(String cause, long sinceMillis, long endsAt, long firstNewK
                                         GcRecords.decodeGcSafePoint(scope, safePoint), hold.endsAt)
                                 >= 0;
         return advanced || hold.isNew(scope, records) ? Optional.empty() : Optional.of(hold);
-    }
-
-    /**
-     * Returns whether the safe point of unified GC or of an enabled keyspace is held. Works on any
-     * member.
-     *
-     * @throws ApiException if a safe point is unreadable
-     */
-    public static boolean anyInForce(StoreSnapshot store, KeyPath keys) {
-        Function<String, KeyValue> records = path -> store.get(keys.of(path));
-        if (inForce(GcScope.SHARED, records).isPresent()) {
-            return true;
-        }
-        List<KeyspaceMeta> keyspaces = new ArrayList<>();
-        store.forEach(
-                KeyRange.prefix(keys.of(KeyPath.KEYSPACE_METAS)),
-                pair ->
-                        KeyspaceDirectory.readable(keys.path(pair.key()), pair.value())
-                                .ifPresent(keyspaces::add));
-        return keyspaces.stream()
-                .filter(keyspace -> keyspace.getState() == KeyspaceState.ENABLED)
-                .filter(KeyspaceDirectory::managesOwnGc)
-                .anyMatch(
-                        keyspace ->
-                                inForce(new GcScope(keyspace.getId(), keyspace.getName()), records)
-                                        .isPresent());
     }
 
     /**

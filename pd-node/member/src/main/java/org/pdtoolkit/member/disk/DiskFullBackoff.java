@@ -1,7 +1,8 @@
 package org.pdtoolkit.member.disk;
 
-import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.pdtoolkit.units.Backoff;
 
 /**
  * Delays the retry of a large write that did not fit on the disk. Each attempt fills the disk
@@ -17,7 +18,8 @@ public final class DiskFullBackoff {
 
     private final LongSupplier clock;
     private final LongSupplier freeBytes;
-    private final Backoff backoff = new Backoff(Duration.ofMinutes(1), Duration.ofHours(1));
+    private final Backoff backoff =
+            new Backoff(TimeUnit.MINUTES.toNanos(1), TimeUnit.HOURS.toNanos(1));
     private long retryAtFreeBytes;
 
     /**

@@ -21,7 +21,7 @@ import org.pdtoolkit.raft.MessageType;
  * waits for an fsync on its consensus thread.
  *
  * <p>To the Raft core these are ordinary heartbeats without a commit index. A voter that passes one
- * to its core, as earlier versions always do, echoes the send time and gives the same promise.
+ * to its core echoes the send time and gives the same promise.
  *
  * <p>Thread-safe.
  */
@@ -33,7 +33,7 @@ public final class FenceHeartbeats {
 
     /**
      * The rejectHint of a response from a voter that must not get the leadership, because it
-     * reaches no quorum or is slow ({@code StallDetector}). Earlier versions ignore it.
+     * reaches no quorum or is slow ({@code StallDetector}).
      */
     private static final long CUT_OFF = 1;
 

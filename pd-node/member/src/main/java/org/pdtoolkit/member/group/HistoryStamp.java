@@ -2,7 +2,6 @@ package org.pdtoolkit.member.group;
 
 import java.nio.ByteBuffer;
 import java.util.Collections;
-import java.util.List;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.group.History.Origin;
 
@@ -37,11 +36,6 @@ public record HistoryStamp(
 
     public static HistoryStamp of(Lineage lineage, long pdClusterId) {
         return new HistoryStamp(lineage, pdClusterId, false, lineage.id(), lineage.term());
-    }
-
-    /** Returns the stamp to assume for a peer of release 0.3.0 or earlier, which sends none. */
-    public static HistoryStamp ofOldRelease(long pdClusterId) {
-        return of(new Lineage(0, Origin.UPGRADE, 0, List.of(), 0, 0), pdClusterId);
     }
 
     /** Returns whether the member waits for the first leader of a bootstrap or a restore. */
@@ -160,6 +154,7 @@ public record HistoryStamp(
         if (bytes.length > end && bytes.length < end + Long.BYTES) {
             throw new IllegalArgumentException("the peer's history is truncated");
         }
+        // The stamp of release 0.10.0 ends after the lineage.
         long outlivedId = bytes.length == end ? 0 : in.getLong(end);
         return new HistoryStamp(
                 lineage, in.getLong(), joining, in.getLong(), in.getLong(), outlivedId);

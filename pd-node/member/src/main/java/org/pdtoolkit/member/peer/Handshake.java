@@ -1,7 +1,6 @@
 package org.pdtoolkit.member.peer;
 
 import java.util.List;
-import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
 
@@ -34,14 +33,9 @@ public final class Handshake {
      *
      * @param caller the dialler's identity
      * @param to the member that the dialler expects
-     * @param pdClusterId the dialler's PD cluster id, or 0
      */
     public static Reply reply(
-            PeerIdentity self,
-            PeerHandler handler,
-            PeerIdentity caller,
-            long to,
-            long pdClusterId) {
+            PeerIdentity self, PeerHandler handler, PeerIdentity caller, long to) {
         HistoryStamp mine = handler.stamp();
         Refusal refusal = null;
         if (caller.clusterId() != self.clusterId()) {
@@ -50,9 +44,6 @@ public final class Handshake {
             refusal = Refusal.WRONG_MEMBER;
         } else if (handler.shouldRejectAsRemoved(caller.memberId())) {
             refusal = Refusal.REMOVED;
-        } else if (mine.lineage().origin() == History.Origin.UPGRADE
-                && !mine.accepts(HistoryStamp.ofOldRelease(pdClusterId))) {
-            refusal = Refusal.WRONG_DATA;
         }
         if (refusal != null) {
             return new Reply(refusal, false, mine, false, EntryProof.NONE);

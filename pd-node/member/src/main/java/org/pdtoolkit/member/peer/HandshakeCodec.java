@@ -5,24 +5,14 @@ import io.netty.buffer.ByteBufUtil;
 import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
 
-/**
- * Encodes the payloads of WELCOME, REFUSED and HISTORY frames. Release 0.3.0 ignores the stamp at
- * the end of the first two, and is never sent the third.
- */
+/** Encodes the payloads of WELCOME, REFUSED and HISTORY frames. */
 final class HandshakeCodec {
     /**
      * A decoded WELCOME or REFUSED frame.
      *
-     * @param keepsAlive whether the peer supports ALIVE frames
-     * @param comparesHistory whether the peer supports HISTORY frames
      * @param comparesLogs whether the peer supports PROVEN frames
      */
-    record Response(
-            Handshake.Reply reply,
-            int promiseMillis,
-            boolean keepsAlive,
-            boolean comparesHistory,
-            boolean comparesLogs) {}
+    record Response(Handshake.Reply reply, int promiseMillis, boolean comparesLogs) {}
 
     private static final int PUBLISHED = 1;
     private static final int COMPARES_LOGS = 2;
@@ -69,23 +59,22 @@ final class HandshakeCodec {
         if (!welcome && frame.type() != PeerFrame.Type.REFUSED) {
             throw new IllegalArgumentException("unexpected frame type " + frame.type());
         }
-        if (in.readableBytes() < (welcome ? 1 + Integer.BYTES : 1)) {
+        if (in.readableBytes() < (welcome ? 2 + Integer.BYTES : 1)) {
             throw new IllegalArgumentException("the peer's " + frame.type() + " is truncated");
         }
         int first = in.readUnsignedByte();
         int promiseMillis = welcome ? in.readInt() : 0;
-        boolean keepsAlive = welcome && in.isReadable();
-        in.skipBytes(keepsAlive ? 1 : 0);
+        // The next byte is always 1.
+        in.skipBytes(welcome ? 1 : 0);
         boolean comparesLogs = welcome && (first & COMPARES_LOGS) != 0;
         EntryProof committed = comparesLogs ? takeProof(in) : EntryProof.NONE;
-        boolean stamped = in.isReadable();
         Handshake.Reply reply =
                 new Handshake.Reply(
                         welcome ? null : Refusal.of(first),
                         welcome && (first & PUBLISHED) != 0,
-                        stamped ? readStamp(in) : HistoryStamp.ofOldRelease(0),
+                        readStamp(in),
                         welcome && (first & LED) != 0,
                         committed);
-        return new Response(reply, promiseMillis, keepsAlive, stamped, comparesLogs);
+        return new Response(reply, promiseMillis, comparesLogs);
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The first frame of a connection, which identifies both members and the stream type.
  *
- * @param pdClusterId the stored PD cluster id, or 0; all that release 0.3.0 compares
+ * @param pdClusterId the stored PD cluster id, or 0; only release 0.10.0 reads it
  * @param promiseMillis how long the connecting member refuses to vote after hearing from a leader;
  *     see {@link PeerHandler#promiseMillis}
  * @param urls the connecting member's peer URLs, in case the receiver does not know that member yet

@@ -171,8 +171,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
         }
         Hello caller = Hello.decode(frame.payload());
         PeerIdentity from = new PeerIdentity(caller.clusterId(), caller.from());
-        Handshake.Reply reply =
-                Handshake.reply(self, handler, from, caller.to(), caller.pdClusterId());
+        Handshake.Reply reply = Handshake.reply(self, handler, from, caller.to());
         if (reply.refusal() != null) {
             refuse(context, caller, reply.refusal());
             return;
@@ -200,7 +199,7 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
 
     /**
      * Compares the histories if either has changed, and returns whether the frame is still to be
-     * processed. A dialler whose first frame is not HISTORY runs an old release.
+     * processed. A dialler's first frame must be HISTORY.
      */
     private boolean admit(ChannelHandlerContext context, PeerFrame frame) {
         boolean first = theirs == null;
@@ -214,7 +213,13 @@ final class PeerAcceptor extends SimpleChannelInboundHandler<PeerFrame> {
                 return false;
             }
         } else if (first) {
-            theirs = HistoryStamp.ofOldRelease(hello.pdClusterId());
+            exceptionCaught(
+                    context,
+                    new IllegalArgumentException(
+                            "the peer sent "
+                                    + frame.type()
+                                    + " before its lineage; upgrade it to release 0.10.0 first"));
+            return false;
         } else if (mine.equals(compared)) {
             return true;
         }

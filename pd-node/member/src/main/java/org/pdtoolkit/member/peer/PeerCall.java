@@ -66,7 +66,7 @@ final class PeerCall implements AutoCloseable {
             throw new IOException(
                     (reply.refusal() == null ? Refusal.WRONG_DATA : reply.refusal()).describe());
         }
-        if (response.comparesHistory() && hello.stream() != PeerFrame.Stream.PROBE) {
+        if (hello.stream() != PeerFrame.Stream.PROBE) {
             send(PeerFrame.Type.HISTORY, body -> HandshakeCodec.writeStamp(body, handler.stamp()));
         }
         return reply;

@@ -449,23 +449,16 @@ final class PeerLink {
             boolean usable = Handshake.onReply(handler, peer, url.toString(), peerPublished, reply);
             announced = null;
             comparesLogs = response.comparesLogs();
-            if (response.comparesHistory()) {
-                // Also after a mismatch or a refusal, so that the peer knows what it has met.
-                announce(context.channel());
-            }
+            // Also after a mismatch or a refusal, so that the peer knows what it has met.
+            announce(context.channel());
             if (!usable) {
                 backoffMillis = REFUSED_MILLIS;
                 context.close();
                 return;
             }
             handler.onPromise(peer, response.promiseMillis());
-            if (response.keepsAlive()) {
-                keepAlive.enablePings();
-                KeepAlive.ping(context);
-            } else {
-                // The peer runs an earlier version that sends no keep-alive frames.
-                context.pipeline().remove(keepAlive);
-            }
+            keepAlive.enablePings();
+            KeepAlive.ping(context);
             onWelcome(context.channel(), url);
         }
 

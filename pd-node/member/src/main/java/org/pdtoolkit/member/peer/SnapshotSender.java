@@ -19,9 +19,9 @@ import java.util.function.LongFunction;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.pdtoolkit.member.disk.Backoff;
 import org.pdtoolkit.member.peer.PeerTraffic.Count;
 import org.pdtoolkit.raft.Message;
+import org.pdtoolkit.units.Backoff;
 
 /** Sends snapshots one at a time, each on its own connection. */
 final class SnapshotSender {
@@ -81,7 +81,8 @@ final class SnapshotSender {
     private boolean attempt(Message message, List<URI> urls) {
         Backoff backoff =
                 failing.computeIfAbsent(
-                        message.to(), peer -> new Backoff(FIRST_PAUSE, LONGEST_PAUSE));
+                        message.to(),
+                        peer -> new Backoff(FIRST_PAUSE.toNanos(), LONGEST_PAUSE.toNanos()));
         if (!backoff.isDue(System.nanoTime())) {
             return false;
         }

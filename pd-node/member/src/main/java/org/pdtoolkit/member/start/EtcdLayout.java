@@ -90,9 +90,9 @@ public final class EtcdLayout {
                             + " 'pdctl migrate plan' to move the cluster to pd-node");
         }
         try {
-            RequiredFeature.requireKnown(dataDir);
+            boolean formatted = StorageFormat.of(dataDir).isPresent();
             Optional<Path> found = foreignFile(dataDir);
-            if (found.isPresent() && StorageFormat.of(dataDir).isEmpty()) {
+            if (found.isPresent() && !formatted) {
                 throw new NodeStartException(
                         dataDir
                                 + " is a data directory of pd-server or etcd (it has "

@@ -44,17 +44,6 @@ public enum StopMarker {
     public void write(Path dataDir, long memberId, String reason) throws IOException {
         String text = Long.toHexString(memberId) + "\n" + reason + "\n";
         DurableFiles.replace(in(dataDir), text.getBytes(StandardCharsets.UTF_8));
-        RequiredFeature.STOP_MARKER.set(dataDir, true);
-    }
-
-    /** Called at a start that no marker has prevented, as after an operator has deleted one. */
-    public static void onAbsent(Path dataDir) {
-        try {
-            RequiredFeature.STOP_MARKER.set(dataDir, false);
-        } catch (IOException e) {
-            throw new NodeStartException(
-                    "cannot write to the data directory " + dataDir + ": " + e, e);
-        }
     }
 
     /** Returns the reason, or empty if there is no marker or it is that of an earlier member. */

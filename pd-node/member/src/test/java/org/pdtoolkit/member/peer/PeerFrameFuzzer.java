@@ -24,6 +24,7 @@ import org.pdtoolkit.kv.Op;
 import org.pdtoolkit.kv.machine.Command;
 import org.pdtoolkit.member.group.EntryProof;
 import org.pdtoolkit.member.group.HistoryStamp;
+import org.pdtoolkit.member.group.Lineage;
 import org.pdtoolkit.member.loop.ApplyLoop;
 import org.pdtoolkit.member.loop.Envelope;
 import org.pdtoolkit.raft.Entry;
@@ -51,7 +52,7 @@ class PeerFrameFuzzer {
         }
         new Hello(PeerFrame.Stream.CONTROL, 1, 2, 3, 4, 750, List.of("http://a:1"))
                 .encode(add(seeds, PeerFrame.Type.HELLO));
-        HistoryStamp stamp = HistoryStamp.ofOldRelease(7);
+        HistoryStamp stamp = HistoryStamp.of(Lineage.NONE, 7);
         HandshakeCodec.writeStamp(add(seeds, PeerFrame.Type.HISTORY), stamp);
         HandshakeCodec.writeRefusal(add(seeds, PeerFrame.Type.REFUSED), Refusal.REMOVED, stamp);
         HandshakeCodec.writeWelcome(

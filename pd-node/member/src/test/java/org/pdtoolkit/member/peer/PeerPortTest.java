@@ -75,28 +75,18 @@ class PeerPortTest {
             delimiter = '|',
             textBlock =
                     """
-            CLUSTER | PD CLUSTER  | FROM | TO | REFUSAL
-            1       | 0           | 2    | 1  | WRONG_CLUSTER
-            0       | 0           | 2    | 3  | WRONG_MEMBER
-            0       | 0           | 4    | 1  | REMOVED
-            0       | 8           | 2    | 1  | WRONG_DATA
-            # the own PD cluster id is 9, and 0 is a member that does not know it yet
-            0       | 9           | 2    | 1  |
-            0       | 0           | 2    | 1  |
+            CLUSTER | FROM | TO | REFUSAL
+            1       | 2    | 1  | WRONG_CLUSTER
+            0       | 2    | 3  | WRONG_MEMBER
+            0       | 4    | 1  | REMOVED
+            0       | 2    | 1  |
             """)
-    void refusesStrangersAndSaysWhy(
-            long cluster, long pdCluster, long from, long to, Refusal refusal) throws Exception {
+    void refusesStrangersAndSaysWhy(long cluster, long from, long to, Refusal refusal)
+            throws Exception {
         peer.stamp = HistoryStamp.of(Lineage.upgraded(TestPeer.CLUSTER, 9), 9);
         peer.removed.add(4L);
         Hello hello =
-                new Hello(
-                        Stream.CONTROL,
-                        TestPeer.CLUSTER + cluster,
-                        pdCluster,
-                        from,
-                        to,
-                        100,
-                        List.of());
+                new Hello(Stream.CONTROL, TestPeer.CLUSTER + cluster, 0, from, to, 100, List.of());
         try (RawPeer caller = call()) {
             caller.preface().queue(RawPeer.frame(Type.HELLO, hello::encode)).flush();
             RawPeer.ReceivedFrame answer = caller.answer();
@@ -121,16 +111,26 @@ class PeerPortTest {
     }
 
     @Test
-    void anOldReleaseIsRefusedBeforeItsFirstMessageUnlessTheDataWasUpgraded() throws Exception {
-        peer.stamp = HistoryStamp.of(Lineage.NONE.begin(1, 0, 2), 9);
-        Hello hello = new Hello(Stream.CONTROL, TestPeer.CLUSTER, 9, 2, 1, 100, List.of());
+    void aCallerWithoutALineageIsHungUpOn() throws Exception {
+        Hello hello = new Hello(Stream.CONTROL, TestPeer.CLUSTER, 0, 2, 1, 100, List.of());
         try (RawPeer caller = call()) {
-            caller.preface().queue(RawPeer.frame(Type.HELLO, hello::encode)).flush();
-            caller.expect(Type.WELCOME);
-            caller.queue(RawPeer.frame(Type.ALIVE, out -> {})).flush();
-            caller.expect(Type.REFUSED);
+            caller.preface().queue(RawPeer.frame(Type.HELLO, hello::encode));
+            caller.queue(heartbeat(2, 1)).flush().expect(Type.WELCOME).expectClosed();
+        }
+        assertStillServes();
+    }
+
+    @Test
+    void upgradedDataOfAnotherPdClusterIsRefusedBeforeItsFirstMessage() throws Exception {
+        peer.stamp = HistoryStamp.of(Lineage.upgraded(TestPeer.CLUSTER, 9), 9);
+        Hello hello = new Hello(Stream.CONTROL, TestPeer.CLUSTER, 8, 2, 1, 100, List.of());
+        try (RawPeer caller = call()) {
+            caller.preface().queue(RawPeer.frame(Type.HELLO, hello::encode));
+            caller.queue(HistoryStamp.of(Lineage.upgraded(TestPeer.CLUSTER, 8), 8));
+            caller.queue(heartbeat(2, 1)).flush().expect(Type.WELCOME).expect(Type.REFUSED);
         }
         assertEquals(Refusal.WRONG_DATA, peer.foreign.remove().reason());
+        assertStillServes();
     }
 
     @Test
@@ -141,24 +141,11 @@ class PeerPortTest {
             caller.preface().queue(RawPeer.frame(Type.HELLO, hello::encode)).flush();
             caller.expect(Type.WELCOME);
             for (Lineage lineage : List.of(Lineage.NONE, Lineage.NONE.begin(2, 0, 2))) {
-                HistoryStamp stamp = HistoryStamp.of(lineage, 0);
-                caller.queue(
-                                RawPeer.frame(
-                                        Type.HISTORY, out -> HandshakeCodec.writeStamp(out, stamp)))
-                        .flush();
+                caller.queue(HistoryStamp.of(lineage, 0)).flush();
             }
             caller.expect(Type.REFUSED);
         }
         assertEquals(2, peer.foreign.remove().stamp().lineage().id());
-    }
-
-    @Test
-    void thePdClusterIdIsNotCheckedWhileItIsUnknown() throws Exception {
-        Hello hello = new Hello(Stream.CONTROL, TestPeer.CLUSTER, 8, 2, 1, 100, List.of());
-        try (RawPeer caller = call()) {
-            caller.preface().queue(RawPeer.frame(Type.HELLO, hello::encode)).flush();
-            caller.expect(Type.WELCOME);
-        }
     }
 
     @Test

@@ -13,6 +13,8 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.util.List;
 import java.util.function.Consumer;
+import org.pdtoolkit.member.group.EntryProof;
+import org.pdtoolkit.member.group.HistoryStamp;
 import org.pdtoolkit.raft.Message;
 import org.pdtoolkit.tests.support.Await;
 
@@ -65,7 +67,17 @@ final class RawPeer implements AutoCloseable {
 
     RawPeer hello(PeerFrame.Stream stream, long from, long to) {
         Hello hello = new Hello(stream, TestPeer.CLUSTER, 0, from, to, 100, List.of());
-        return preface().queue(frame(PeerFrame.Type.HELLO, hello::encode));
+        return preface().queue(frame(PeerFrame.Type.HELLO, hello::encode)).queue(TestPeer.STAMP);
+    }
+
+    RawPeer queue(HistoryStamp stamp) {
+        return queue(frame(PeerFrame.Type.HISTORY, out -> HandshakeCodec.writeStamp(out, stamp)));
+    }
+
+    static byte[] welcome() {
+        Handshake.Reply reply =
+                new Handshake.Reply(null, false, TestPeer.STAMP, false, EntryProof.NONE);
+        return frame(PeerFrame.Type.WELCOME, out -> HandshakeCodec.writeWelcome(out, reply, 1));
     }
 
     RawPeer preface() {

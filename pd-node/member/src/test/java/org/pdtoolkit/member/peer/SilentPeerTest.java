@@ -62,11 +62,10 @@ class SilentPeerTest {
             return URI.create("http://127.0.0.1:" + server.getLocalPort());
         }
 
-        void greet(byte... welcome) throws IOException {
+        void greet() throws IOException {
             Socket socket = server.accept();
             accepted.add(socket);
-            socket.getOutputStream()
-                    .write(RawPeer.frame(Type.WELCOME, out -> out.writeBytes(welcome)));
+            socket.getOutputStream().write(RawPeer.welcome());
         }
 
         @Override
@@ -84,12 +83,12 @@ class SilentPeerTest {
                 TestPeer one = member(1)) {
             one.transport.setPeers(Map.of(2L, List.of(silent.url())));
             for (int stream = 0; stream < 2; stream++) {
-                silent.greet((byte) 0, (byte) 0, (byte) 0, (byte) 0, (byte) 1, (byte) 1);
+                silent.greet();
             }
             assertEquals(2, TestPeer.next(one.unreachable));
             assertEquals(2, TestPeer.next(one.unreachable));
             assertEquals(0, one.transport.peersUp());
-            silent.greet((byte) 0, (byte) 0, (byte) 0, (byte) 0, (byte) 1, (byte) 1);
+            silent.greet();
         }
     }
 
@@ -111,27 +110,6 @@ class SilentPeerTest {
             one.sendUntilReceived(heartbeat(1, 2), two);
             assertEquals(null, one.unreachable.poll(4 * SILENCE_MILLIS, TimeUnit.MILLISECONDS));
             assertTrue(one.transport.connectedMillis(2) >= 3 * SILENCE_MILLIS);
-        }
-    }
-
-    /**
-     * A peer that runs an earlier version must be neither sent keep-alive (ALIVE) frames nor
-     * expected to send them. It would close the connection on an unknown frame.
-     */
-    @Test
-    void anEarlierVersionMayBeSilent() throws Exception {
-        try (SilentServer earlier = new SilentServer();
-                TestPeer one = member(1);
-                RawPeer caller = new RawPeer(one.address())) {
-            caller.hello(Stream.CONTROL, 2, 1).flush().expect(Type.WELCOME);
-            one.transport.setPeers(Map.of(2L, List.of(earlier.url())));
-            for (int stream = 0; stream < 2; stream++) {
-                earlier.greet((byte) 0, (byte) 0, (byte) 0, (byte) 0, (byte) 1);
-            }
-            assertEquals(null, one.unreachable.poll(3 * SILENCE_MILLIS, TimeUnit.MILLISECONDS));
-            assertEquals(1, one.transport.peersUp());
-            caller.queue(heartbeat(2, 1)).flush();
-            assertEquals(heartbeat(2, 1), TestPeer.next(one.messages));
         }
     }
 
@@ -278,8 +256,7 @@ class SilentPeerTest {
     private static boolean answerOnce(ServerSocket server) {
         try (Socket socket = server.accept()) {
             socket.getInputStream().readNBytes(PeerFrame.PREFACE.length);
-            socket.getOutputStream()
-                    .write(RawPeer.frame(Type.WELCOME, out -> out.writeByte(0).writeInt(1)));
+            socket.getOutputStream().write(RawPeer.welcome());
             return true;
         } catch (IOException hungUp) {
             return false;

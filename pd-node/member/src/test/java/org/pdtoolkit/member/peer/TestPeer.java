@@ -39,6 +39,7 @@ import org.pdtoolkit.tests.support.Ports;
 /** A member that has only a transport, and records its callbacks in queues. */
 final class TestPeer implements PeerHandler, AutoCloseable {
     static final long CLUSTER = 0xC1A57E4L;
+    static final HistoryStamp STAMP = HistoryStamp.of(Lineage.upgraded(CLUSTER, 0), 0);
 
     /** A host name whose lookup never finishes. */
     static final String SLOW_HOST = "slow.invalid";
@@ -84,8 +85,7 @@ final class TestPeer implements PeerHandler, AutoCloseable {
     /** Simulates a full disk after this many bytes of an incoming snapshot. */
     volatile int roomBytes = Integer.MAX_VALUE;
 
-    /** By default, upgraded data, so that a {@link RawPeer} passes as an old release. */
-    volatile HistoryStamp stamp = HistoryStamp.of(Lineage.upgraded(CLUSTER, 0), 0);
+    volatile HistoryStamp stamp = STAMP;
 
     final BlockingQueue<ForeignPeer> foreign = new LinkedBlockingQueue<>();
 

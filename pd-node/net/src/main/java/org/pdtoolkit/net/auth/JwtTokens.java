@@ -31,7 +31,7 @@ import org.pdtoolkit.kv.AuthControl;
 import org.pdtoolkit.kv.Caller;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
-import org.pdtoolkit.net.tls.PemFile;
+import org.pdtoolkit.units.PemFile;
 
 /**
  * Issues and verifies JSON Web Tokens with etcd's claims: {@code username}, the auth {@code

@@ -33,7 +33,7 @@ import org.pdtoolkit.wire.etcdserverpb.MemberListResponse;
  *
  * <p>The probe is a gRPC health check, which needs no credentials, with the header {@code
  * pd-member-probe}. The response has the header {@code pd-member}: {@code CLUSTER/MEMBER} in
- * hexadecimal. Earlier releases, pd-server and etcd lack it, and are asked for their member list.
+ * hexadecimal. pd-server and etcd lack it, and are asked for their member list.
  */
 public final class MemberProbe {
     /** The header of a member list that names the history and the PD cluster id of its data. */

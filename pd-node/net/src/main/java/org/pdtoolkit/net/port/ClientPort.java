@@ -27,8 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.pdtoolkit.net.tls.TlsContexts;
-import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.net.tls.TlsFiles;
+import org.pdtoolkit.units.TlsFileException;
 
 /**
  * The client port, which serves gRPC and HTTP/1.1 on the same addresses (ADR 0001).

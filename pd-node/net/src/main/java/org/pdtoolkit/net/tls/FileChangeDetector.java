@@ -9,6 +9,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.pdtoolkit.units.TlsFileException;
 
 /**
  * Detects changes to a set of files and reads them once per change. A check costs a few system

@@ -12,6 +12,8 @@ import java.util.Set;
 import org.pdtoolkit.net.tls.CertificateChecks.Usage;
 import org.pdtoolkit.units.CertificateChains;
 import org.pdtoolkit.units.CertificateSummary;
+import org.pdtoolkit.units.PemFile;
+import org.pdtoolkit.units.TlsFileException;
 
 /**
  * The certificate of one of this member's ports, with what others expect of it. This is the one

@@ -20,6 +20,8 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.units.CertificateChains;
 import org.pdtoolkit.units.CertificateSummary;
+import org.pdtoolkit.units.PemFile;
+import org.pdtoolkit.units.TlsFileException;
 
 /**
  * Holds an SSL context and reloads it when its files change, so that a renewed certificate needs no

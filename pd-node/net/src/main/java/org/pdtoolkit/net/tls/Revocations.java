@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.pdtoolkit.units.TlsFileException;
 
 /** Parses certificate revocation lists in PEM or DER, as written by {@code openssl ca -gencrl}. */
 final class Revocations {

@@ -8,7 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
+import org.pdtoolkit.units.PemFile;
 import org.pdtoolkit.units.PrivateKeys;
+import org.pdtoolkit.units.TlsFileException;
 
 /** A key manager that presents one certificate chain to every peer. */
 final class SingleKeyManager extends X509ExtendedKeyManager {

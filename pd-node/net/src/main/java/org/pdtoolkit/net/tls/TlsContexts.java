@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import org.pdtoolkit.units.PemFile;
+import org.pdtoolkit.units.TlsFileException;
 
 /**
  * Creates all TLS contexts of the node. Each context reloads its files, so a renewed certificate

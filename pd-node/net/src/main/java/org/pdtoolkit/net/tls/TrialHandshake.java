@@ -12,6 +12,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import org.pdtoolkit.units.PemFile;
 
 /** Runs mutual TLS handshakes in memory and on the calling thread, to test the JCA providers. */
 final class TrialHandshake {

@@ -38,6 +38,8 @@ import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.units.CertificateChains;
 import org.pdtoolkit.units.CertificateSummary;
+import org.pdtoolkit.units.PemFile;
+import org.pdtoolkit.units.TlsFileException;
 
 /** Tests what a real port accepts, records and loads. */
 @Tag("slow")

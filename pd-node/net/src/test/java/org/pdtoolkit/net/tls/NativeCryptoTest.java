@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.KeyType;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.units.PemFile;
 
 /** Tests the provider's installation, and each type of key between members on each provider. */
 @Tag("slow")

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.units.PemFile;
+import org.pdtoolkit.units.TlsFileException;
 
 /** Tests the key formats that OpenSSL, cfssl and TiUP write. */
 class PemFileTest {

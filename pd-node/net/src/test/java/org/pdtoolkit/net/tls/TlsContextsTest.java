@@ -36,6 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.units.PemFile;
+import org.pdtoolkit.units.TlsFileException;
 
 /** Tests client and server contexts that are built from the same files. */
 @Tag("slow")

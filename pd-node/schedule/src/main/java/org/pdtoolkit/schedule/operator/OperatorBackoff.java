@@ -3,6 +3,7 @@ package org.pdtoolkit.schedule.operator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.pdtoolkit.units.Backoff;
 
 /**
  * Delays an operator that keeps failing on one region, so that no region can make a checker or
@@ -22,7 +23,7 @@ final class OperatorBackoff {
         }
     }
 
-    private record Failure(long at, long delayMillis) {}
+    private record Failure(long at, Backoff backoff) {}
 
     /** The last failures, oldest first. */
     private final Map<Key, Failure> failures = new LinkedHashMap<>();
@@ -30,8 +31,12 @@ final class OperatorBackoff {
     void failed(Operator operator, long now) {
         Key key = new Key(operator);
         Failure last = failures.remove(key);
-        long delay = last == null ? 0 : Math.max(DELAY_MILLIS_MIN, 2 * last.delayMillis);
-        failures.put(key, new Failure(now, Math.min(delay, DELAY_MILLIS_MAX)));
+        Backoff backoff =
+                last == null ? new Backoff(DELAY_MILLIS_MIN, DELAY_MILLIS_MAX) : last.backoff;
+        if (last != null) {
+            backoff.onFailure(now);
+        }
+        failures.put(key, new Failure(now, backoff));
         if (failures.size() > ENTRIES_MAX) {
             failures.remove(failures.keySet().iterator().next());
         }
@@ -43,7 +48,7 @@ final class OperatorBackoff {
 
     boolean delays(Operator operator, long now) {
         Failure last = failures.get(new Key(operator));
-        return last != null && now - last.at < last.delayMillis;
+        return last != null && !last.backoff.isDue(now);
     }
 
     void removeExpired(long now) {

@@ -114,7 +114,7 @@ public final class OutageCheck extends RegionSink {
     public OutageVerdict verdict() {
         long regions = finish();
         if (tallies.containsKey(Cause.DR_LAST_VOTER)) {
-            // Both have the same remedy, and older clients know only this one.
+            // Both have the same remedy, so one problem is enough.
             tallies.remove(Cause.DR_WOULD_SWITCH);
         }
         List<OutageVerdict.Problem> problems = new ArrayList<>();

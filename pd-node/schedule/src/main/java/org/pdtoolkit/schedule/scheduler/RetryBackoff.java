@@ -1,16 +1,14 @@
 package org.pdtoolkit.schedule.scheduler;
 
-/** Exponential backoff for retries: the delay starts at 100 ms and doubles up to one minute. */
+import org.pdtoolkit.units.Backoff;
+
+/** A limited number of retries, after pauses that double from 100 ms to one minute. */
 final class RetryBackoff {
     /** PD's retry limit for scatter. It also caps the retries of split requests. */
     static final int RETRIES_MAX = 30;
 
-    private static final long FIRST_MILLIS = 100;
-    private static final long LONGEST_MILLIS = 60_000;
-
+    private final Backoff backoff = new Backoff(100, 60_000);
     private final int most;
-    private int tries;
-    private long nextAt = Long.MIN_VALUE;
 
     /**
      * @param most the number of retries, clamped to between 0 and {@link #RETRIES_MAX}
@@ -20,15 +18,14 @@ final class RetryBackoff {
     }
 
     boolean due(long now) {
-        return !exhausted() && now >= nextAt;
+        return !exhausted() && backoff.isDue(now);
     }
 
     void tried(long now) {
-        nextAt = now + Math.min(LONGEST_MILLIS, FIRST_MILLIS << Math.min(tries, 16));
-        tries++;
+        backoff.onFailure(now);
     }
 
     boolean exhausted() {
-        return tries > most;
+        return backoff.failures() > most;
     }
 }

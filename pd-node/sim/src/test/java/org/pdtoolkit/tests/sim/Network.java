@@ -274,8 +274,7 @@ final class Network {
         }
 
         private Handshake.Reply reply(long peer, Node to) {
-            long pdClusterId = handler.stamp().pdClusterId();
-            return Handshake.reply(ports.get(to).identity, to.handler, identity, peer, pdClusterId);
+            return Handshake.reply(ports.get(to).identity, to.handler, identity, peer);
         }
 
         private boolean admits(Node to) {

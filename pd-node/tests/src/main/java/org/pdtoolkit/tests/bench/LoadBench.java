@@ -27,8 +27,6 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.pdtoolkit.tests.bench.report.Samples;
 import org.pdtoolkit.tests.process.PdEndpoints;
-import org.pdtoolkit.tools.training.LoadConnection;
-import org.pdtoolkit.tools.training.Workload;
 
 /**
  * The program of {@code scripts/bench/load}: fills new servers with regions, loads them in turn,

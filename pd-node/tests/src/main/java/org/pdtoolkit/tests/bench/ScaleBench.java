@@ -134,8 +134,7 @@ public final class ScaleBench {
     private static Cost measure(Kind kind, int count, int sample, Path directory)
             throws IOException {
         // Use long timeouts, so that a busy machine or a full GC does not cause an election.
-        // Disable the JVM warm-up, which would dominate the cost of a small number of items.
-        List<String> flags = List.of("--election-interval=10s", "--lease=20", "--warm-up=false");
+        List<String> flags = List.of("--election-interval=10s", "--lease=20");
         try (LocalCluster cluster =
                 new LocalCluster(List.of("file"), directory, flags, name -> JVM_FLAGS)) {
             ScaleClient client = new ScaleClient(cluster);

@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
-import org.pdtoolkit.tools.training.Workload;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsRequest;
 import org.pdtoolkit.wire.pdpb.BatchScanRegionsResponse;
 import org.pdtoolkit.wire.pdpb.GetRegionRequest;

@@ -109,7 +109,7 @@ class DrainGuideTest {
     }
 
     private String timesOut(String condition) {
-        GuideHost.Result result = host.attempt("pdctl wait " + condition + " --limit 1ms");
+        GuideHost.Result result = host.attempt("pdctl wait " + condition + " --wait 1ms");
         assertEquals(5, result.exitCode(), result.output());
         return result.output();
     }

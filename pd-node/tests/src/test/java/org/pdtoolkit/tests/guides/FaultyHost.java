@@ -141,7 +141,7 @@ final class FaultyHost implements AutoCloseable {
         }
         host.configure(scheme, settings());
         host.run("printf 'pd-node@pd%s\\n' 1 2 3 | xargs -P 3 -n 1 systemctl start");
-        pdctl("wait ready --members 3 --limit 4m");
+        pdctl("wait ready --members 3 --wait 4m");
     }
 
     /** Starts four stores in the zones z1, z2, z3 and z1, with six regions. */

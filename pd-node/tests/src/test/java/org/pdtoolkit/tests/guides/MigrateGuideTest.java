@@ -141,7 +141,7 @@ class MigrateGuideTest {
             read -r _ _ target token <"$work/phase"
             migration_lock=9
             each start_unit "$target" "$token"
-            pdctl wait ready --members 3 --limit 4m
+            pdctl wait ready --members 3 --wait 4m
             for n in 1 2; do on $n host_stop "$(unit_of $n "$target")"; done
             """;
 

@@ -36,7 +36,7 @@ class MigrationStandbyTest {
                 read -r _ _ name term _ < <(ctl migrate leader -o raw)
                 serving=pd-server leader=$((${name#pd} - 1))
             }
-            await_service() { ctl wait ready --limit 4m; }
+            await_service() { ctl wait ready --wait 4m; }
             main move
             """;
 

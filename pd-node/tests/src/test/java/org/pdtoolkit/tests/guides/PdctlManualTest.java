@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.config.ConfigLoader;
 import org.pdtoolkit.tests.support.Elections;
 
 /** Runs what the manual of pdctl promises to scripts, on one shared cluster. */
@@ -51,7 +52,11 @@ class PdctlManualTest {
         String scripts = manual.run("Scripts");
         assertTrue(scripts.contains("store 3 is Up\n"), scripts);
         assertTrue(scripts.matches("(?s).*\n1\t\\S+\n.*"), scripts);
-        assertTrue(host.run("pdctl member list -o table").contains(" runs on pd1, pd2, pd3"));
+        String members = host.run("pdctl member list -o table");
+        assertEquals(
+                3,
+                members.lines().filter(row -> row.endsWith(" " + ConfigLoader.release())).count(),
+                members);
     }
 
     /** Compares the columns that pdctl declares with the fields that a cluster returns. */

@@ -83,7 +83,7 @@ class RealTiupTest {
             """
             cluster deploy demo v8.5.3 topology.yaml -u root -i key
             cluster start demo
-            pdctl wait ready --members 3 --limit 5m
+            pdctl wait ready --members 3 --wait 5m
             """;
 
     /** Counts up, and logs the time of each acknowledged commit. */
@@ -202,7 +202,7 @@ class RealTiupTest {
     /** Runs a step, and checks which program then runs on each of the first hosts. */
     private String step(String script, String program, int members) {
         String output = run(script);
-        run("pdctl wait ready --limit 5m --members " + members);
+        run("pdctl wait ready --wait 5m --members " + members);
         for (int host = 11; host < 11 + members; host++) {
             String running = run("on " + host + " ss -Hltnp sport = 2379");
             assertTrue(

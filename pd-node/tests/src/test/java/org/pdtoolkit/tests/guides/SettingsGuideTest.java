@@ -35,7 +35,6 @@ class SettingsGuideTest {
                     peer-urls = "http://10.0.1.11:2380"
                     election-interval = "5s"
                     lease = 15
-                    warm-up = false
                     """);
             host.run("systemctl start pd-node@pd1; export PD_ADDR=http://10.0.1.11:2379");
             host.await("pdctl wait ready");

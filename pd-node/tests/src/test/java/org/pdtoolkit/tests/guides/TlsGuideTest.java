@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.net.tls.PemFile;
+import org.pdtoolkit.units.PemFile;
 
 /** Runs tls.md: three members with mutual TLS, from the first certificate to a new CA. */
 @Tag("release")

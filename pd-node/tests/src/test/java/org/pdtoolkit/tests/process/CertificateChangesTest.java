@@ -236,7 +236,7 @@ class CertificateChangesTest {
         NodeProcess follower = cluster.node(leader.equals("pd1") ? "pd2" : "pd1");
         follower.kill();
         follower.start();
-        Pdctl.Output ready = pdctl("wait ready --members 3 --limit 4m");
+        Pdctl.Output ready = pdctl("wait ready --members 3 --wait 4m");
         assertEquals(0, ready.exitCode(), ready::toString);
     }
 }

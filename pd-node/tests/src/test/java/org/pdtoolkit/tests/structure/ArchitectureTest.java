@@ -77,7 +77,7 @@ class ArchitectureTest {
             schedule  | bytes units
             wire      | bytes
             placement | bytes kv schedule
-            member    | bytes storage raft kv
+            member    | bytes units storage raft kv
             net       | bytes units kv wire
             cluster   | bytes units storage kv schedule placement wire
             config    | bytes units storage kv member wire net

@@ -11,33 +11,28 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.machine.Command;
 import org.pdtoolkit.member.loop.Envelope;
-import org.pdtoolkit.member.start.RequiredFeature;
 import org.pdtoolkit.member.start.StopMarker;
 import org.pdtoolkit.placement.keys.KeyPath;
 
 /**
- * Checks that {@code stored-state.txt} says for every kind of stored state what an older release
- * does with it (ADR 0022).
+ * Checks that {@code stored-state.txt} says for every kind of stored state what the previous
+ * release does with it (ADR 0022).
  */
 class DowngradeRuleTest {
     private static final Path TABLE = Path.of("src/test/resources/stored-state.txt");
-    private static final Pattern VERDICT =
-            Pattern.compile("(old)|(harmless|undecodable): .{20,}|needs" + " (?<feature>[a-z-]+)");
+    private static final Pattern VERDICT = Pattern.compile("(old)|(harmless|undecodable): .{20,}");
 
-    /** The number of kinds that release 0.3.0 has. No later kind may be listed as one of them. */
-    private static final int OLD_KINDS = 104;
+    /** The number of kinds that release 0.10.0 has. No later kind may be listed as one of them. */
+    private static final int OLD_KINDS = 135;
 
     private static final Pattern FILE =
             Pattern.compile("dataDir(?:\\(\\))?\\s*\\.resolve\\(([^)]+)\\)");
@@ -115,17 +110,9 @@ class DowngradeRuleTest {
 
     @Test
     void everyNewKindIsHarmlessOrRefused() throws IOException {
-        Set<String> features = new TreeSet<>();
         for (String verdict : table().values()) {
-            Matcher parts = VERDICT.matcher(verdict);
-            assertTrue(parts.matches(), "invalid verdict: " + verdict);
-            Optional.ofNullable(parts.group("feature")).ifPresent(features::add);
+            assertTrue(VERDICT.matcher(verdict).matches(), "invalid verdict: " + verdict);
         }
-        assertEquals(
-                Arrays.stream(RequiredFeature.values())
-                        .map(RequiredFeature::label)
-                        .collect(Collectors.toSet()),
-                features);
         assertEquals(OLD_KINDS, Collections.frequency(table().values(), "old"));
     }
 }

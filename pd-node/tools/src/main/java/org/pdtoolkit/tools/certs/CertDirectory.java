@@ -18,12 +18,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.pdtoolkit.net.tls.PemFile;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineException;
+import org.pdtoolkit.units.PemFile;
 
 /** A directory of NAME.pem and NAME-key.pem files. The CA has the name {@value #CA}. */
 record CertDirectory(Path path) {

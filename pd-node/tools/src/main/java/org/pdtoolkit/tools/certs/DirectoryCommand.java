@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import org.pdtoolkit.net.tls.TlsFileException;
 import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.tools.storage.ExitCode;
 import org.pdtoolkit.tools.storage.OfflineCommand;
 import org.pdtoolkit.tools.storage.OfflineException;
+import org.pdtoolkit.units.TlsFileException;
 import picocli.CommandLine.Parameters;
 
 /** The base class of the {@code certs} subcommands, which all work on one directory. */

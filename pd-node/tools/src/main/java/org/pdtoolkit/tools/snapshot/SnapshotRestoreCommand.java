@@ -18,7 +18,6 @@ import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.start.BootstrapState;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.member.start.RequiredFeature;
 import org.pdtoolkit.placement.RecoveryMargins;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.tools.snapshot.SnapshotFile.DigestCheck;
@@ -195,9 +194,6 @@ final class SnapshotRestoreCommand extends ProgressCommand {
                             snapshot.read(member);
                         }
                         recovery.requireGuarantee(System.currentTimeMillis());
-                        if (recovery.due()) {
-                            target.requireFeatures(List.of(RequiredFeature.GC_HOLD.label()));
-                        }
                         return encoder.sha256();
                     });
         }

@@ -17,7 +17,6 @@ import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.member.start.StopMarker;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.FileAccess;
-import org.pdtoolkit.storage.support.StorageFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -69,7 +68,6 @@ final class ConvertCommand extends ProgressCommand {
         Progress progress = progress();
         try (SourceDirectory source = damage.open(directory);
                 NewDirectory target = NewDirectory.begin(output, made.choice())) {
-            target.requireFeatures(StorageFormat.requiredFeatures(directory));
             String digest =
                     target.build(
                             sink -> {

@@ -21,7 +21,6 @@ import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.Directories;
 import org.pdtoolkit.storage.support.DurableFiles;
 import org.pdtoolkit.storage.support.FileAccess;
-import org.pdtoolkit.storage.support.StorageFormat;
 
 /**
  * Builds a data directory in a staging directory, verifies it, and then puts it in place.
@@ -50,7 +49,6 @@ public final class NewDirectory implements AutoCloseable {
 
     private final FileChannel lockFile;
     private final StorageChoice choice;
-    private List<String> features = List.of();
     private boolean finished;
 
     private NewDirectory(Path target, Path staging, FileChannel mark, StorageChoice choice) {
@@ -207,11 +205,6 @@ public final class NewDirectory implements AutoCloseable {
         }
     }
 
-    /** Sets the features that the directory will require. A {@link Filler} may call this. */
-    public void requireFeatures(List<String> labels) {
-        features = labels;
-    }
-
     /**
      * Builds the storage, verifies it by reading it back, and moves it to the target.
      *
@@ -249,7 +242,6 @@ public final class NewDirectory implements AutoCloseable {
                             + " log");
         }
         EtcdLayout.mark(data);
-        StorageFormat.requireFeatures(data, features);
         if (fillsTarget()) {
             moveIn(data);
         } else {

@@ -9,7 +9,6 @@ import org.pdtoolkit.member.StorageCheck;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.member.start.CommitMark;
 import org.pdtoolkit.member.start.EtcdLayout;
-import org.pdtoolkit.member.start.RequiredFeature;
 import org.pdtoolkit.storage.Storage;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.FileAccess;
@@ -71,7 +70,6 @@ record SourceDirectory(Path path, String backend, Optional<StorageFormat> format
                             + ": a restore, import or conversion into it has not finished. Run that"
                             + " command again");
         }
-        RequiredFeature.requireKnown(path);
         return StorageCheck.backendOf(path)
                 .or(() -> CommitMark.read(path).map(emptied -> DEFAULT_BACKEND))
                 .orElseThrow(() -> none(path, "not a pd-node data directory"));

@@ -18,7 +18,6 @@ import picocli.CommandLine.Command;
             ImportCommand.class,
             ConvertCommand.class,
             RepairCommand.class,
-            DowngradeCommand.class,
             BackendsCommand.class,
             TestCommand.class
         },

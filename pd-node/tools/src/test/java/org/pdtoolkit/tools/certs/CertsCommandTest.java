@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.net.tls.PemFile;
 import org.pdtoolkit.units.CertificateChains;
+import org.pdtoolkit.units.PemFile;
 
 /** Tests {@code pd-node certs}, with OpenSSL as an independent verifier. */
 class CertsCommandTest {

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.member.disk.BackendCatalog;
 import org.pdtoolkit.storage.RegionStore;
@@ -32,10 +31,9 @@ import org.pdtoolkit.storage.tck.Picture;
 import picocli.CommandLine;
 
 /**
- * Tests the loading of plugins, with variants of {@code plain-0.3.0.jar}. That jar has the test
- * package {@code org.pdtoolkit.storage.tck.plain} of release 0.3.0, compiled against the storage
- * API of that release, and a services file. {@code plain-0.7.0.jar} is the same for 0.7.0. Do not
- * recompile them: they check binary compatibility.
+ * Tests the loading of plugins, with variants of {@code plain-0.10.0.jar}. That jar has the test
+ * package {@code org.pdtoolkit.storage.tck.plain} of release 0.10.0, compiled against the storage
+ * API of that release, and a services file. It checks binary compatibility with that release.
  */
 class BackendsCommandTest {
     private static final String PACKAGE = "org/pdtoolkit/storage/tck/plain/";
@@ -47,16 +45,10 @@ class BackendsCommandTest {
     private final Map<String, String> files = new TreeMap<>();
 
     @BeforeEach
-    void readOldestJar() throws IOException {
-        readJar("0.3.0");
-    }
-
-    private void readJar(String release) throws IOException {
-        files.clear();
+    void readJar() throws IOException {
         try (ZipInputStream zip =
                 new ZipInputStream(
-                        BackendsCommandTest.class.getResourceAsStream(
-                                "plain-" + release + ".jar"))) {
+                        BackendsCommandTest.class.getResourceAsStream("plain-0.10.0.jar"))) {
             for (ZipEntry file = zip.getNextEntry(); file != null; file = zip.getNextEntry()) {
                 files.put(file.getName(), new String(zip.readAllBytes(), ISO_8859_1));
             }
@@ -97,11 +89,8 @@ class BackendsCommandTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0.3.0", "0.7.0"})
-    void aBackendOfAnEarlierReleaseLoadsAndWorks(String release, @TempDir Path data)
-            throws IOException {
-        readJar(release);
+    @Test
+    void aBackendOfThePreviousReleaseLoadsAndWorks(@TempDir Path data) throws IOException {
         Path jar = write("old.jar", files);
         assertContains(list(0), "file loaded", "h2 loaded", "plain loaded old.jar");
 

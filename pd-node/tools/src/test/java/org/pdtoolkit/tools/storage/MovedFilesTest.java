@@ -21,9 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.member.FilesReturnedException;
-import org.pdtoolkit.member.start.RequiredFeature;
 import org.pdtoolkit.storage.StorageException;
-import org.pdtoolkit.storage.support.StorageFormat;
 
 /** Tests that a member stays out of service only while data is missing. */
 @Tag("slow")
@@ -100,7 +98,7 @@ class MovedFilesTest {
     @ValueSource(strings = {"file", "h2"})
     void filesWithoutDataAreRestored(String backend) throws Exception {
         try (SoleMember member = start(backend)) {
-            RequiredFeature.GC_HOLD.set(data(), true);
+            String format = Files.readString(data().resolve("FORMAT"));
             member.awaitCheck();
             for (int i = 0; i < 2; i++) {
                 for (String name : List.of("LOCK", "FORMAT", "commit-index")) {
@@ -110,7 +108,7 @@ class MovedFilesTest {
                 member.awaitCheck();
                 assertEquals(Optional.empty(), member.damage());
             }
-            assertEquals(List.of("gc-hold"), StorageFormat.requiredFeatures(data()));
+            assertEquals(format, Files.readString(data().resolve("FORMAT")));
             try (FileChannel lock =
                     FileChannel.open(data().resolve("LOCK"), StandardOpenOption.WRITE)) {
                 assertThrows(OverlappingFileLockException.class, lock::tryLock);

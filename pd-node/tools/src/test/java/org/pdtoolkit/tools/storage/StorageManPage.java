@@ -28,7 +28,7 @@ final class StorageManPage extends CommandManPage {
                         + " prints its process id. The backend is detected from the data"
                         + " directory; pd\\-node/docs/STORAGE.md describes the backends.",
                 "Every command checks the directory as a start does, and exits with 3 if a start"
-                        + " would refuse it. Only repair and downgrade write to the directory. A"
+                        + " would refuse it. Only repair writes to the directory. A"
                         + " directory that is not a data directory is rejected and never"
                         + " initialized. The heap must hold the key index, as for the node.",
                 "Results go to standard output, and progress and errors to standard"

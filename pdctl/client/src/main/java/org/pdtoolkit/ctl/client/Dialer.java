@@ -12,12 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 import org.pdtoolkit.units.DnsNames;
 
 /**
@@ -51,6 +53,9 @@ final class Dialer {
     /** The results of {@link #needsTls}. */
     private static final Map<Endpoint, Boolean> REFUSES_PLAINTEXT = new ConcurrentHashMap<>();
 
+    /** Each HTTP proxy and endpoint to which it has forwarded a ping. */
+    private static final Set<List<Object>> FORWARDED = ConcurrentHashMap.newKeySet();
+
     private static final int REFUSAL_BYTES_MAX = 1024;
 
     /** Looks up the addresses of a host. */
@@ -83,16 +88,17 @@ final class Dialer {
      *     socket leads to the endpoint. Proxies often allow tunnels only to port 443
      */
     record Link(Socket socket, Endpoint endpoint, ProxyServer proxy) {
-        /** Returns the request line and the Host header. */
-        String requestStart(String method, String path) {
-            return method
-                    + " "
-                    + (proxy == null ? endpoint.prefix() : endpoint.base())
-                    + path
-                    + " HTTP/1.1\r\nHost: "
-                    + endpoint.authority()
-                    + "\r\n"
-                    + (proxy == null ? "" : proxy.authorization());
+        /** Returns a request with the headers that every request has. */
+        ClassicHttpRequest request(String method, String path) {
+            String target = (proxy == null ? endpoint.prefix() : endpoint.base()) + path;
+            ClassicHttpRequest request = new BasicClassicHttpRequest(method, null, null, target);
+            request.addHeader("Host", endpoint.authority());
+            if (proxy != null && !proxy.authorization().isEmpty()) {
+                request.addHeader("Proxy-Authorization", proxy.authorization());
+            }
+            request.addHeader("Connection", "close");
+            request.addHeader("User-Agent", "pdctl");
+            return request;
         }
     }
 
@@ -166,13 +172,13 @@ final class Dialer {
             try {
                 Link link = reach(endpoint, deadline, false);
                 try (Socket socket = link.socket()) {
-                    HttpResponseStream response =
+                    HttpCall response =
                             Probe.send(new Link(socket, endpoint, link.proxy()), deadline);
                     refuses =
                             response.status() == 403
                                     && ServerErrors.refusesPlaintext(
                                             new String(
-                                                    response.readNBytes(REFUSAL_BYTES_MAX),
+                                                    response.body().readNBytes(REFUSAL_BYTES_MAX),
                                                     StandardCharsets.UTF_8));
                 }
             } catch (IOException e) {
@@ -196,50 +202,30 @@ final class Dialer {
                 }
             }
         }
-        ProxyServer proxy;
-        try {
-            proxy = ProxyRules.proxyFor(endpoint, environment);
-        } catch (CtlException invalid) {
-            return fallBack(endpoint, deadline, invalid.getMessage()).orElseThrow(() -> invalid);
+        ProxyServer proxy = ProxyRules.proxyFor(endpoint, environment);
+        if (proxy == null) {
+            return direct(endpoint, deadline);
         }
-        return proxy == null
-                ? direct(endpoint, deadline)
-                : proxyOrDirect(proxy, endpoint, deadline, tunnel || proxy.socks());
-    }
-
-    /** Connects through the proxy, or directly if the proxy fails before a request is sent. */
-    private Link proxyOrDirect(ProxyServer proxy, Endpoint endpoint, long deadline, boolean tunnel)
-            throws IOException {
-        ProxyFallback.Route route = new ProxyFallback.Route(proxy, endpoint.base(), tunnel);
-        if (!ProxyFallback.WORKS.getOrDefault(route, true)) {
-            try {
-                return direct(endpoint, deadline);
-            } catch (IOException e) {
-                ProxyFallback.WORKS.remove(route);
-            }
-        }
-        // Leave time for the direct connection if the proxy hangs.
-        long halfway = deadline - (deadline - System.nanoTime()) / 2;
+        boolean tunnelled = tunnel || proxy.socks();
         try {
-            if (!tunnel && !ProxyFallback.WORKS.getOrDefault(route, false)) {
-                requireForwarding(proxy, endpoint, halfway);
-                ProxyFallback.WORKS.put(route, true);
+            if (!tunnelled && !FORWARDED.contains(List.of(proxy, endpoint))) {
+                requireForwarding(proxy, endpoint, deadline);
+                FORWARDED.add(List.of(proxy, endpoint));
             }
             return new Link(
-                    through(proxy, endpoint, halfway, tunnel), endpoint, tunnel ? null : proxy);
+                    through(proxy, endpoint, deadline, tunnelled),
+                    endpoint,
+                    tunnelled ? null : proxy);
         } catch (IOException e) {
             // Hide the kind of failure: a proxy that refuses connections says nothing about PD.
-            String failure =
-                    proxy
-                            + ": "
-                            + (e instanceof UnknownHostException
-                                    ? "unknown host name"
-                                    : e.getMessage());
-            Link link =
-                    fallBack(endpoint, deadline, failure)
-                            .orElseThrow(() -> new IOException(failure));
-            ProxyFallback.WORKS.put(route, false);
-            return link;
+            throw new IOException(
+                    "%s: %s; to connect directly, add %s to NO_PROXY"
+                            .formatted(
+                                    proxy,
+                                    e instanceof UnknownHostException
+                                            ? "unknown host name"
+                                            : e.getMessage(),
+                                    endpoint.host()));
         }
     }
 
@@ -247,23 +233,13 @@ final class Dialer {
     private void requireForwarding(ProxyServer proxy, Endpoint endpoint, long deadline)
             throws IOException {
         try (Socket socket = through(proxy, endpoint, deadline, false)) {
-            HttpResponseStream response = Probe.send(new Link(socket, endpoint, proxy), deadline);
+            HttpCall response = Probe.send(new Link(socket, endpoint, proxy), deadline);
             int status = response.status();
             if ((status == 403 || status == 407 || status >= 500)
                     && response.error().code().isEmpty()) {
                 throw new IOException(
                         status == 407 ? "a valid login is required" : "HTTP status " + status);
             }
-        }
-    }
-
-    private Optional<Link> fallBack(Endpoint endpoint, long deadline, String proxyFailure) {
-        try {
-            Link link = direct(endpoint, deadline);
-            ProxyFallback.note(endpoint, proxyFailure);
-            return Optional.of(link);
-        } catch (IOException e) {
-            return Optional.empty();
         }
     }
 

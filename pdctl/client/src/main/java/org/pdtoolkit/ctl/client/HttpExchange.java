@@ -1,16 +1,16 @@
 package org.pdtoolkit.ctl.client;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLException;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 
 /**
- * A minimal HTTP/1.1 client. The JDK's clients load too slowly: {@code HttpURLConnection} doubles
- * the run time of a short command, and {@code HttpClient} takes half a second.
+ * Sends pdctl's HTTP/1.1 requests. The JDK's clients load too slowly: {@code HttpURLConnection}
+ * doubles the run time of a short command, and {@code HttpClient} takes half a second.
  *
  * <p>Each request uses a new connection. Connections are not pooled, because if a stale pooled
  * connection failed, pdctl could not tell whether a write request had reached PD.
@@ -43,66 +43,57 @@ final class HttpExchange {
     Response run(Endpoint endpoint, Request request, BodyReader reader, long nanosMax)
             throws IOException {
         String path = encoded(request.path());
-        byte[] rest = headersAndBody(request);
+        String authorization = credentials.authorization();
         long deadline = System.nanoTime() + nanosMax;
         Dialer.Link link = dial.openHttp(endpoint, deadline);
         try (Socket socket = link.socket()) {
-            ByteArrayOutputStream message = new ByteArrayOutputStream();
-            message.writeBytes(
-                    link.requestStart(request.method(), path).getBytes(StandardCharsets.UTF_8));
-            message.writeBytes(rest);
-            message.writeTo(socket.getOutputStream());
-            HttpResponseStream answer = new HttpResponseStream(socket, deadline);
+            ClassicHttpRequest message = link.request(request.method(), path);
+            addHeadersAndBody(message, request, authorization);
+            HttpCall answer = new HttpCall(socket, message, deadline);
             int status = answer.status();
             if (status == PROXY_LOGIN_REQUIRED && link.proxy() != null) {
                 throw new Dialer.NotSentException(
                         new IOException(link.proxy() + ": a valid login is required"));
             }
             if (reader != null && status < 300) {
-                reader.read(answer);
+                reader.read(answer.body());
                 return new Response(endpoint, status, "", ErrorDetails.NONE);
             }
             // A caller that streams has its own bound on memory, which an error must not exceed.
-            String body =
-                    reader == null
-                            ? text(answer)
-                            : new String(
-                                    answer.readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8);
-            return new Response(endpoint, status, body, answer.error());
+            byte[] body =
+                    answer.body().readNBytes(reader == null ? BODY_BYTES_MAX + 1 : ERROR_BYTES_MAX);
+            if (body.length > BODY_BYTES_MAX) {
+                throw new IOException("the response is larger than 256 MiB");
+            }
+            return new Response(
+                    endpoint, status, new String(body, StandardCharsets.UTF_8), answer.error());
         } catch (SSLException e) {
             throw dial.explain(endpoint, e);
         }
     }
 
-    private byte[] headersAndBody(Request request) {
-        String body = request.body() == null ? "" : request.body();
-        byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-        StringBuilder head = new StringBuilder();
-        head.append("Connection: close\r\nAccept: */*\r\nUser-Agent: pdctl\r\n");
-        head.append("X-Caller-ID: pdctl\r\n");
-        String authorization = credentials.authorization();
+    private static void addHeadersAndBody(
+            ClassicHttpRequest message, Request request, String authorization) {
+        message.addHeader("Accept", "*/*");
+        message.addHeader("X-Caller-ID", "pdctl");
         if (!authorization.isEmpty()) {
-            head.append("Authorization: ").append(authorization).append("\r\n");
+            message.addHeader("Authorization", authorization);
         }
         if (!request.isRead()) {
             // Send the user name, so that PD can record it in its audit log.
-            String user =
-                    URLEncoder.encode(System.getProperty("user.name"), StandardCharsets.UTF_8);
-            head.append("X-Caller-User: ").append(user).append("\r\n");
+            message.addHeader(
+                    "X-Caller-User",
+                    URLEncoder.encode(System.getProperty("user.name"), StandardCharsets.UTF_8));
         }
-        if (request.body() != null && !request.headers().containsKey("Content-Type")) {
-            head.append("Content-Type: application/json\r\n");
+        if (request.body() != null) {
+            byte[] body = request.body().getBytes(StandardCharsets.UTF_8);
+            message.addHeader("Content-Type", "application/json");
+            message.addHeader("Content-Length", body.length);
+            message.setEntity(new ByteArrayEntity(body, null));
+        } else if (!request.isRead()) {
+            message.addHeader("Content-Length", 0);
         }
-        if (request.body() != null || !request.isRead()) {
-            head.append("Content-Length: ").append(bytes.length).append("\r\n");
-        }
-        for (String name : request.headers().keySet()) {
-            head.append(name).append(": ").append(request.headers().get(name)).append("\r\n");
-        }
-        ByteArrayOutputStream message = new ByteArrayOutputStream(head.length() + bytes.length);
-        message.writeBytes(head.append("\r\n").toString().getBytes(StandardCharsets.UTF_8));
-        message.writeBytes(bytes);
-        return message.toByteArray();
+        request.headers().forEach(message::setHeader);
     }
 
     /** Rejects a path with a space or control character, which would corrupt the request line. */
@@ -114,19 +105,5 @@ final class HttpExchange {
             }
         }
         return path;
-    }
-
-    private static String text(InputStream in) throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        byte[] buffer = new byte[8192];
-        for (int n = in.read(buffer, 0, buffer.length);
-                n >= 0;
-                n = in.read(buffer, 0, buffer.length)) {
-            body.write(buffer, 0, n);
-            if (body.size() > BODY_BYTES_MAX) {
-                throw new IOException("the response is larger than 256 MiB");
-            }
-        }
-        return body.toString(StandardCharsets.UTF_8);
     }
 }

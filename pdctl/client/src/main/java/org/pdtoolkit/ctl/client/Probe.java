@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.client;
 
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -10,6 +9,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
+import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.pdtoolkit.units.CertificateSummary;
 
 /**
@@ -81,26 +81,23 @@ public record Probe(
     }
 
     /** Sends a ping that the member handles itself. */
-    static HttpResponseStream send(Dialer.Link link, long deadline) throws IOException {
-        String request =
-                link.requestStart("GET", PING.path())
-                        + "Connection: close\r\nUser-Agent: pdctl\r\n"
-                        + "PD-Allow-follower-handle: true\r\n\r\n";
-        link.socket().getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-        return new HttpResponseStream(link.socket(), deadline);
+    static HttpCall send(Dialer.Link link, long deadline) throws IOException {
+        ClassicHttpRequest request = link.request("GET", PING.path());
+        request.addHeader("PD-Allow-follower-handle", "true");
+        return new HttpCall(link.socket(), request, deadline);
     }
 
     private static Probe ping(Dialer.Link link, CertificateSummary certificate, long deadline)
             throws IOException {
         Instant expiry = certificate == null ? null : certificate.expires();
         long sent = System.currentTimeMillis();
-        HttpResponseStream response = send(link, deadline);
+        HttpCall response = send(link, deadline);
         ProxyServer proxy = link.proxy();
         if (proxy != null && response.status() >= 400 && response.error().code().isEmpty()) {
             throw new Dialer.NotSentException(
                     new IOException(proxy + ": HTTP status " + response.status()));
         }
-        String date = response.date();
+        String date = response.header("Date");
         long halfTrip = (System.currentTimeMillis() - sent + 1) / 2;
         try {
             Instant time =

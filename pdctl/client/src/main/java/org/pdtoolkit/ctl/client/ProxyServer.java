@@ -79,9 +79,7 @@ record ProxyServer(String variable, Endpoint address, boolean socks, List<String
     /** Returns the Proxy-Authorization header with its line end, or an empty string. */
     String authorization() {
         byte[] pair = String.join(":", login).getBytes(StandardCharsets.UTF_8);
-        return login.isEmpty()
-                ? ""
-                : "Proxy-Authorization: Basic " + Base64.getEncoder().encodeToString(pair) + "\r\n";
+        return login.isEmpty() ? "" : "Basic " + Base64.getEncoder().encodeToString(pair);
     }
 
     /** Turns a connection to this proxy into a connection to the target. */
@@ -100,7 +98,9 @@ record ProxyServer(String variable, Endpoint address, boolean socks, List<String
                         + " HTTP/1.1\r\nHost: "
                         + authority
                         + "\r\n"
-                        + authorization()
+                        + (login.isEmpty()
+                                ? ""
+                                : "Proxy-Authorization: " + authorization() + "\r\n")
                         + "\r\n";
         socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
         // Read byte by byte, because the target's first bytes may follow at once.

@@ -31,8 +31,6 @@ public enum Reason {
     REVISION_UNAVAILABLE,
     NO_OPERATOR,
     UNKNOWN_SETTING,
-    /** An earlier release has region queries, but not one of the checks. */
-    UNKNOWN_CHECK,
     /** A temporary value overrides the setting. */
     TEMPORARY_SETTING,
     /** A value has the wrong type or syntax. */

@@ -80,7 +80,6 @@ final class ServerErrors {
             case NO_OPERATOR ->
                     said.contains("ErrOperatorNotFound") || said.equals("operator not found");
             case UNKNOWN_SETTING -> said.matches(".*config (item|prefix) .* not found.*");
-            case UNKNOWN_CHECK -> said.matches(".*invalid check .*");
             case TEMPORARY_SETTING -> said.contains("need to clean up TTL first");
             case UNDECODABLE -> UNDECODABLE.matcher(readable(said)).find();
             case WHOLE_NUMBER_EXPECTED -> said.matches(".*(type u?int|a whole number).*");

@@ -7,17 +7,18 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Function;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.pdtoolkit.units.CertificateChains;
+import org.pdtoolkit.units.PemFile;
 import org.pdtoolkit.units.PrivateKeys;
+import org.pdtoolkit.units.TlsFileException;
 
 /**
  * Builds an {@code SSLContext} from the PEM files of {@code --cacert}, {@code --cert} and {@code
@@ -85,7 +86,7 @@ final class TlsFiles {
 
     private static KeyManager[] keys(Path certFile, Path keyFile)
             throws GeneralSecurityException, IOException {
-        PrivateKey key = privateKey(keyFile);
+        PrivateKey key = parse("--key", keyFile, PemFile::privateKey);
         Certificate[] chain = certificates("--cert", certFile).toArray(new Certificate[0]);
         if (!PrivateKeys.matches(key, chain[0].getPublicKey())) {
             throw bad(
@@ -105,48 +106,19 @@ final class TlsFiles {
     }
 
     static List<X509Certificate> certificates(String option, Path file) {
-        try {
-            List<Certificate> certificates = new PemText(read(option, file)).certificates();
-            if (!certificates.isEmpty()) {
-                return certificates.stream().map(X509Certificate.class::cast).toList();
-            }
-        } catch (CertificateException e) {
-            throw bad(
-                    option,
-                    file,
-                    "contains no certificate that Java can read: "
-                            + CertificateChains.parsingProblem(e),
-                    "replace the file");
-        } catch (IllegalArgumentException e) {
-            // Fall through to the error below, which says that the file has no certificate.
-        }
-        throw bad(
-                option,
-                file,
-                "contains no certificate",
-                "expected a PEM file with a BEGIN CERTIFICATE line");
+        return parse(option, file, PemFile::certificates);
     }
 
-    private static PrivateKey privateKey(Path file) throws GeneralSecurityException {
-        PemText pem = new PemText(read("--key", file));
-
-        if (pem.isEncrypted()) {
-            throw bad(
-                    "--key",
-                    file,
-                    "is encrypted; expected a key without a password",
-                    "openssl pkey -in " + file + " -out key-plain.pem; chmod 600 key-plain.pem");
+    private static <T> T parse(String option, Path file, Function<PemFile, T> part) {
+        try {
+            return part.apply(PemFile.of(option + " " + file, read(option, file)));
+        } catch (TlsFileException e) {
+            throw new CtlException(
+                    ExitCode.CANNOT_CONNECT,
+                    e.getMessage(),
+                    "correct the file, or pass another one",
+                    e);
         }
-        PrivateKey key = pem.privateKey();
-        if (key == null) {
-            throw bad(
-                    "--key",
-                    file,
-                    "contains no readable private key",
-                    "expected a PEM file with a BEGIN PRIVATE KEY line and an RSA, EC or Ed25519"
-                            + " key");
-        }
-        return key;
     }
 
     private static byte[] read(String option, Path file) {

@@ -13,7 +13,7 @@ import org.pdtoolkit.ctl.client.JsonNumbers;
  *
  * @param previous the previous leader; empty if unknown
  * @param detectionMillis from the last contact with the previous leader until its loss was noticed
- * @param rounds oldest first; empty in the records of pd-node before 0.7.0
+ * @param rounds oldest first; empty if the record has none
  * @param json the record as the server sent it
  */
 public record ElectionRecord(

@@ -16,7 +16,7 @@ import org.pdtoolkit.units.CertificateSummary;
 
 /**
  * One member's certificates, and those that clients have presented to it. Needs no quorum.
- * pd-server and pd-node before 0.9.0 do not serve it.
+ * pd-server does not serve it.
  *
  * @param ports the ports that use TLS
  */

@@ -13,7 +13,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 
 /**
  * The identity of a member and of its data. Ids are unsigned decimals. An id or a name is empty if
- * it is unknown: pd-server and pd-node 0.3.0 have no history.
+ * it is unknown: pd-server has no history.
  *
  * @param clusterId PD's cluster id
  * @param peerUrls the peer URLs in the member's configuration; empty if unknown

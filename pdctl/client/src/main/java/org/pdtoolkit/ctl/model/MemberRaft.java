@@ -10,8 +10,8 @@ import org.pdtoolkit.ctl.client.ParallelReads;
 import org.pdtoolkit.ctl.client.PdClient;
 
 /**
- * What one member reports about its own Raft state. pd-server and pd-node before 0.7.0 report only
- * what etcd's status has, and their other fields are {@code null} or empty.
+ * What one member reports about its own Raft state. pd-server reports only what etcd's status has,
+ * and its other fields are {@code null} or empty.
  *
  * @param role leader, follower, pre-candidate, candidate, learner, leaderless or unreachable
  * @param contactMillis the time since it last heard from a leader

@@ -12,8 +12,8 @@ import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.client.Request;
 
 /**
- * One member's own member list, and its connections with each peer. Needs no quorum. pd-server and
- * pd-node 0.3.0 do not serve it.
+ * One member's own member list, and its connections with each peer. Needs no quorum. pd-server does
+ * not serve it.
  *
  * @param id the id of the member that responded, as an unsigned decimal
  */

@@ -91,9 +91,7 @@ public final class RegionQueries {
                                         required(counts, "unreported"));
                     });
         } catch (CtlException e) {
-            if (!e.is(Reason.MISSING_ROUTE)
-                    && !e.is(Reason.NOT_IN_BUNDLE)
-                    && !e.is(Reason.UNKNOWN_CHECK)) {
+            if (!e.is(Reason.MISSING_ROUTE) && !e.is(Reason.NOT_IN_BUNDLE)) {
                 throw e;
             }
             return Optional.empty();

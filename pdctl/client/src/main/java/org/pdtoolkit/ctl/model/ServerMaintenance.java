@@ -16,7 +16,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
-import org.pdtoolkit.ctl.client.Reason;
 
 /** Store maintenance through pd-node's endpoint. */
 record ServerMaintenance(PdClient client) implements StoreMaintenance {
@@ -28,20 +27,7 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
     }
 
     private Map<Long, Object> items() {
-        Object list;
-        try {
-            list = client.json("get the stores in maintenance", PATH);
-        } catch (CtlException e) {
-            if (!e.is(Reason.MISSING_ROUTE)) {
-                throw e;
-            }
-            throw new CtlException(
-                    ExitCode.REFUSED,
-                    "a member of an older release has become the PD leader, and"
-                            + " ignores store maintenance",
-                    "finish the upgrade of the members first",
-                    e);
-        }
+        Object list = client.json("get the stores in maintenance", PATH);
         Map<Long, Object> items = new LinkedHashMap<>();
         Fields.list(list, "stores")
                 .forEach(item -> items.put(Fields.unsigned(item, "store_id"), item));
@@ -77,10 +63,7 @@ record ServerMaintenance(PdClient client) implements StoreMaintenance {
         body.put("duration", Math.max(1, duration.toSeconds()) + "s");
         body.put("who", who);
         body.put("allow_tiflash_outage", allowTiflashOutage);
-        if (allowAsync) {
-            // Older releases reject the field.
-            body.put("allow_async", true);
-        }
+        body.put("allow_async", allowAsync);
         Object response =
                 Json.parse(client.post("begin the maintenance", PATH, Json.compact(body)).body());
         return Fields.listOrEmpty(response, "warnings").stream().map(String::valueOf).toList();

@@ -96,9 +96,7 @@ public record TemporarySettings(List<Entry> entries, CtlException failure) {
             if (!e.is(Reason.MISSING_ROUTE)) {
                 throw e;
             }
-            return ServerProgram.of(client) == ServerProgram.PD_SERVER
-                    ? fromLeases(client)
-                    : fromRecord(client);
+            return fromLeases(client);
         }
         List<Entry> entries = new ArrayList<>();
         for (Object item : Json.items(Json.parse(body))) {
@@ -135,25 +133,6 @@ public record TemporarySettings(List<Entry> entries, CtlException failure) {
                     : value.replaceFirst("^(1|[tT]|True|TRUE)$", "true");
         }
         return key.contains(SECTION) ? value.replaceFirst("^(\\d+)\\.\\d*$", "$1") : value;
-    }
-
-    /** Reads the values of pd-node 0.3.0, which has no route for them, from their record. */
-    private static List<Entry> fromRecord(PdClient client) {
-        String cluster = Members.parse(client.get(WHAT, Members.PATH).body()).clusterId();
-        ProtoMessage range = new ProtoMessage().with(1, "/pd/" + cluster + "/config_ttl");
-        String stored = etcd(client, "KV/Range", range).message(2).text(5);
-        List<Entry> entries = new ArrayList<>();
-        if (!stored.isEmpty() && Json.parse(stored) instanceof Map<?, ?> all) {
-            all.forEach(
-                    (name, item) -> {
-                        Instant until = Instant.ofEpochMilli(JsonNumbers.unsigned(item, "until"));
-                        if (until.isAfter(client.now())) {
-                            entries.add(
-                                    new Entry(name.toString(), Json.text(item, "value"), until));
-                        }
-                    });
-        }
-        return entries;
     }
 
     private static ProtoMessage etcd(PdClient client, String method, ProtoMessage request) {

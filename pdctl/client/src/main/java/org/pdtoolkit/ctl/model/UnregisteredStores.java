@@ -16,7 +16,7 @@ import org.pdtoolkit.ctl.text.Words;
 /**
  * The stores that send heartbeats or hold peers, but of which PD has no record.
  *
- * @param tracked false for pd-server and pd-node 0.3.0, which do not report such stores
+ * @param tracked false for pd-server, which does not report such stores
  * @param connected those of {@code ids} that send heartbeats
  * @param sources the IP addresses that the heartbeats come from, by store id, where known
  */

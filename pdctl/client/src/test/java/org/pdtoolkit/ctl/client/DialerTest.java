@@ -10,10 +10,10 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +42,6 @@ class DialerTest {
     @AfterEach
     void stop() throws IOException {
         server.close();
-        ProxyFallback.WORKS.clear();
     }
 
     /** Sends the responses to the next client, and returns all that the client sends. */
@@ -131,8 +130,8 @@ class DialerTest {
 
     /** A status of 0 stands for a proxy that is down. */
     @ParameterizedTest
-    @CsvSource({"http, 0", "socks5, 0", "ftp, 0", "http, 403", "http, 407", "http, 502"})
-    void aWriteGoesDirectlyIfTheProxyCannotConnect(String scheme, int status) throws IOException {
+    @CsvSource({"http, 0", "socks5, 0", "http, 403", "http, 407", "http, 502"})
+    void aWriteIsNotSentIfTheProxyCannotConnect(String scheme, int status) throws IOException {
         String proxy = scheme + "://a:secret@127.0.0.1:" + server.getLocalPort();
         InetAddress loopback = server.getInetAddress();
         Dialer dialer =
@@ -140,23 +139,28 @@ class DialerTest {
                         CONNECTION,
                         Map.of("HTTP_PROXY", proxy),
                         host -> new InetAddress[] {loopback});
-        List<String> notes = new ArrayList<>();
-        ProxyFallback.onFirstUse(notes::add);
+
         try (ServerSocket pd = new ServerSocket(0, 1, loopback)) {
             if (status == 0) {
                 server.close();
             }
             CompletableFuture<String> proxied =
                     serve("HTTP/1.1 " + status + " No\r\nContent-Length: 0\r\n\r\n");
-            CompletableFuture<String> direct = serve(pd, OK);
+
             Endpoint endpoint = Endpoint.parseList("pd.test:" + pd.getLocalPort()).get(0);
             Request write = new Request("write", "POST", "/x", "{}");
-            assertTrue(new HttpExchange(CONNECTION, dialer).run(endpoint, write, null, NANOS).ok());
-            assertTrue(direct.join().startsWith("POST /x HTTP/1.1"), direct.join());
-            assertFalse(direct.join().contains("Proxy-Authorization"), direct.join());
+            HttpExchange exchange = new HttpExchange(CONNECTION, dialer);
+            TransportFailure failure =
+                    TransportFailure.of(
+                            assertThrows(
+                                    IOException.class,
+                                    () -> exchange.run(endpoint, write, null, NANOS)));
+            assertFalse(failure.sent());
+            assertTrue(failure.message().endsWith("add pd.test to NO_PROXY"), failure.message());
+            assertFalse(failure.message().contains("secret"), failure.message());
             assertFalse(proxied.join().contains("POST"), proxied.join());
-            assertTrue(notes.get(0).contains("connected directly"), notes.get(0));
-            assertFalse(notes.get(0).contains("secret"), notes.get(0));
+            pd.setSoTimeout(1);
+            assertThrows(SocketTimeoutException.class, pd::accept, "a direct connection");
         }
     }
 

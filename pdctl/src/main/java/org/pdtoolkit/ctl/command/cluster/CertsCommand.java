@@ -51,8 +51,8 @@ public final class CertsCommand implements TableView {
                         "A member lists a client while it is connected and for 25 hours afterwards,"
                                 + " with the certificate of its latest connection. A"
                                 + " restart empties"
-                                + " the list. pd-server and pd-node before 0.9.0 show only the"
-                                + " certificate of their client port. Exits with 0"
+                                + " the list. pd-server shows only the"
+                                + " certificate of its client port. Exits with 0"
                                 + " whatever it finds.")
                 .example(
                         "pdctl certs",

@@ -2,7 +2,6 @@ package org.pdtoolkit.ctl.command.config;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.JsonFile;
@@ -29,9 +28,6 @@ final class SettingsPreview {
     private final List<Object> warnings = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
     private Object forecast;
-
-    /** Whether the server validates a request on top of earlier ones, as pd-node 0.3.0 does not. */
-    private boolean chains;
 
     /**
      * Runs the checks.
@@ -67,10 +63,8 @@ final class SettingsPreview {
                             : step.changes().size();
         }
         file.requireValid(call.session().console());
-        if (rejection != null && chains) {
+        if (rejection != null) {
             throw rejection;
-        } else if (rejection != null) {
-            unchecked.add("which regions would move");
         }
         if (count > 0 && unchecked.stream().noneMatch(what -> what.contains("server accepts"))) {
             unchecked.add(
@@ -106,9 +100,7 @@ final class SettingsPreview {
     /** Returns whether the server has checked a request. Records a rejection with its line. */
     private boolean validate(Step step) {
         try {
-            Object report = call.client().validate(step.request());
-            chains |= report instanceof Map<?, ?> fields && fields.containsKey("forecast");
-            return report != null;
+            return call.client().validate(step.request()) != null;
         } catch (CtlException e) {
             String reason = requireRejection(e).serverMessage();
             Change culprit =

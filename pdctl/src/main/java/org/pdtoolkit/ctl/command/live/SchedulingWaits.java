@@ -255,7 +255,7 @@ final class SchedulingWaits {
                 : repairs.holes() ? "no region covers some keys" : "";
     }
 
-    /** Looks for repairs in the lists of pd-server and of earlier releases. */
+    /** Looks for repairs in the lists of pd-server. */
     private static String inLists(PdClient client, List<Finding> stops) {
         for (String kind : List.of("miss-peer", "down-peer", "extra-peer")) {
             Object page = Json.parse(get(client, "regions/check/" + kind));

@@ -75,7 +75,7 @@ public final class WaitCommand {
 
     /** Returns a subcommand that has the {@code --wait} option. */
     static CommandNode limited(String name, String summary, Action action, String example) {
-        return Poller.withLimit(
+        return Poller.withWait(
                         CommandNode.command(name, summary, action).needsCluster().schema("success"),
                         "maximum time to wait, default 5m")
                 .example(example);

@@ -145,7 +145,7 @@ final class MemberAddition {
         return true;
     }
 
-    /** Returns the learners that added themselves. Only pd-node 0.4.0 and later mark them. */
+    /** Returns the learners that added themselves. Only pd-node marks them. */
     private static List<PeerView.Peer> joiners(PdClient client, Membership members) {
         if (members.find(Listed::learner).isEmpty()) {
             return List.of();

@@ -66,9 +66,7 @@ public final class MemberCommand {
     }
 
     private static void show(Invocation call) {
-        MemberView view = MemberView.read(call.client());
-        call.show(view);
-        view.noteReleases(call);
+        call.show(MemberView.read(call.client()));
     }
 
     private static void leader(Invocation call) {

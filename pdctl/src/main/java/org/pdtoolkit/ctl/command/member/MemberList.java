@@ -33,7 +33,6 @@ record MemberList(PdClient client, MemberView view) implements TableView {
     private static void run(Invocation call) {
         MemberView view = MemberView.read(call.client());
         call.show(new MemberList(call.client(), view));
-        view.noteReleases(call);
     }
 
     @Override

@@ -78,7 +78,7 @@ final class MemberReload {
                                 + " changed, and the options that need a restart. A member that"
                                 + " rejects its file keeps its old configuration. With --dry-run,"
                                 + " the members only validate their files.",
-                        "Needs the admin role and pd-node 0.4.0 or later, but no quorum. pdctl"
+                        "Needs the admin role and pd-node, but no quorum. pdctl"
                                 + " calls each member at its client URL, or else through the"
                                 + " proxy given with -u. Exits with 9 if only some members"
                                 + " reloaded.")
@@ -176,8 +176,8 @@ final class MemberReload {
 
     private static Outcome failed(String name, CtlException cause) {
         if (cause.is(Reason.MISSING_ROUTE)) {
-            String message = name + " cannot reload: it is a pd-server, or a pd-node before 0.4.0";
-            String hint = "restart the member, or use 'systemctl reload' for an older pd-node";
+            String message = name + " cannot reload: it is a pd-server";
+            String hint = "restart the member";
             return new Outcome(
                     name, "unsupported", null, new CtlException(ExitCode.FAILED, message, hint));
         }

@@ -144,8 +144,8 @@ final class MemberUpdate {
         if (running.all().isEmpty()) {
             throw new CtlException(
                     ExitCode.REFUSED,
-                    "no member reports its configured peer URLs, which needs pd-node 0.4.0",
-                    "upgrade the members, or update one at a time: " + EXAMPLE);
+                    "no member reports its configured peer URLs, which needs pd-node",
+                    "update one member at a time: " + EXAMPLE);
         }
         for (Listed member : listed.members()) {
             Optional<Running> process = running.withId(member.id());

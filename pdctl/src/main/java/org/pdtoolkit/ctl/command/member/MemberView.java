@@ -4,12 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Supplier;
-import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.Endpoint;
@@ -21,7 +15,6 @@ import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.render.Colors;
-import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.render.TableView;
@@ -29,13 +22,11 @@ import org.pdtoolkit.ctl.render.TableView;
 /**
  * The member list, as pd-ctl's JSON or as a table with one row per member.
  *
- * @param conditions called only for the table, because it sends further requests
+ * @param client sends the further requests that only the table needs
  */
-record MemberView(String body, Supplier<MemberConditions> conditions) implements TableView {
+record MemberView(String body, PdClient client) implements TableView {
     static MemberView read(PdClient client) {
-        return new MemberView(
-                client.get("get the members", Members.PATH).body(),
-                () -> MemberConditions.read(client));
+        return new MemberView(client.get("get the members", Members.PATH).body(), client);
     }
 
     @Override
@@ -51,11 +42,16 @@ record MemberView(String body, Supplier<MemberConditions> conditions) implements
     @Override
     public Table table() {
         Members list = Members.parse(body);
-        MemberConditions known = conditions.get();
+        MemberConditions known = MemberConditions.read(client);
         List<List<String>> rows = new ArrayList<>();
         List<Members.Member> members = new ArrayList<>(list.members());
         members.sort(Comparator.comparing(Members.Member::name));
-        for (Members.Member member : members) {
+        Connection quick = client.connection().withTimeout(Duration.ofSeconds(1));
+        List<String> releases = ParallelReads.map(members, member -> release(quick, member));
+        // pd-server has only the version that it announces, which on pd-node is a setting.
+        boolean toolkit = releases.stream().anyMatch(release -> !release.isEmpty());
+        for (int i = 0; i < members.size(); i++) {
+            Members.Member member = members.get(i);
             rows.add(
                     List.of(
                             member.name().isEmpty() ? "(not started)" : member.name(),
@@ -63,7 +59,7 @@ record MemberView(String body, Supplier<MemberConditions> conditions) implements
                             Long.toString(member.leaderPriority()),
                             hex(member.id()),
                             urls(member.clientUrls()),
-                            member.version(),
+                            toolkit ? releases.get(i) : member.version(),
                             known.assessment(member.id())
                                     .map(MemberStates.Member::problem)
                                     .orElse("")));
@@ -96,38 +92,6 @@ record MemberView(String body, Supplier<MemberConditions> conditions) implements
                             "CLIENT URLS");
         }
         return table.text(screen.columns(), paint);
-    }
-
-    /**
-     * Says below a table which members run which release of the toolkit. The other formats are for
-     * scripts, which must not wait for a request to each member.
-     */
-    void noteReleases(Invocation call) {
-        if (call.isForPeople()
-                || (call.settings().format() == Format.TABLE && call.settings().jq() == null)) {
-            releases(call.settings().connection()).forEach(call::note);
-        }
-    }
-
-    private List<String> releases(Connection connection) {
-        Connection quick = connection.withTimeout(Duration.ofSeconds(1));
-        List<Members.Member> members = Members.parse(body).members();
-        List<String> releases = ParallelReads.map(members, member -> release(quick, member));
-        Map<String, Set<String>> names = new TreeMap<>();
-        for (int i = 0; i < members.size(); i++) {
-            if (!releases.get(i).isEmpty()) {
-                names.computeIfAbsent(releases.get(i), release -> new TreeSet<>())
-                        .add(members.get(i).name());
-            }
-        }
-        return names.entrySet().stream()
-                .map(
-                        one ->
-                                "pd-toolkit "
-                                        + one.getKey()
-                                        + " runs on "
-                                        + String.join(", ", one.getValue()))
-                .toList();
     }
 
     private static String release(Connection connection, Members.Member member) {

@@ -49,7 +49,7 @@ final class RunningMembers {
     private RunningMembers() {}
 
     /**
-     * Finds the members. The result is empty for pd-server and pd-node 0.3.0.
+     * Finds the members. The result is empty for pd-server.
      *
      * @throws CtlException if no address responds, or if the addresses lead to different clusters
      *     or to a copy of a member

@@ -17,9 +17,6 @@ import org.pdtoolkit.ctl.model.OnlyCopy;
  */
 record RescueSteps(Cluster cluster, OnlyCopy copy, Plan plan) {
 
-    private static final String OLD_RELEASE =
-            ". On 0.9.0 it closes the connection until the other cluster's members are stopped";
-
     /** Adds the steps that save each only copy. Every plan begins with them. */
     static void save(List<Cluster> clusters, Plan plan) {
         for (Cluster cluster : clusters) {
@@ -31,8 +28,8 @@ record RescueSteps(Cluster cluster, OnlyCopy copy, Plan plan) {
                                         + " If files were only moved, move them back: %1$s then"
                                         + " exits, and a restart loses nothing. Otherwise save and"
                                         + " verify a snapshot. Do not stop or restart %1$s until"
-                                        + " both commands have succeeded%2$s:")
-                                .formatted(copy.name(), clusters.size() > 1 ? OLD_RELEASE : ""),
+                                        + " both commands have succeeded:")
+                                .formatted(copy.name()),
                         List.of(
                                 new Action.Save(copy.address(), copy.file()),
                                 new Action.CheckBackup(copy.file())));

@@ -25,8 +25,8 @@ import org.pdtoolkit.ctl.model.NoResponse;
  */
 public final class Verdict {
     private static final String MOVE_NEEDS_QUORUM =
-            "pd-server, and pd-node before 0.4.0, cannot change peer URLs without a quorum. Upgrade"
-                    + " pd-node, or start the members at the old addresses and move one at a time.";
+            "pd-server cannot change peer URLs without a quorum. Start the members at the old"
+                    + " addresses, and move one at a time.";
 
     private final Observations seen;
     private final RecoverOptions options;

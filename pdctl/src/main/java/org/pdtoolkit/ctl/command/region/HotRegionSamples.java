@@ -19,8 +19,8 @@ import org.pdtoolkit.units.GoDuration;
 /** Builds load samples from the hot region history of a member that records no samples itself. */
 final class HotRegionSamples {
     static final String LIMITS =
-            "pd-server and pd-node before 0.4.0 record only hot regions, every"
-                    + " hot-regions-write-interval, so all other load is drawn as 0; pd-server has"
+            "pd-server records only hot regions, every"
+                    + " hot-regions-write-interval, so all other load is drawn as 0; it has"
                     + " the full picture in TiDB Dashboard's Key Visualizer";
 
     private static final long INTERVAL_MILLIS_DEFAULT = 600_000;

@@ -35,8 +35,8 @@ import org.pdtoolkit.schedule.region.Region;
 
 /**
  * {@code region} without an id: selects, sorts and prints regions. pd-node applies the filters
- * itself. For pd-server, earlier releases and bundles they run in pdctl, and the server's lists
- * narrow the download where they can.
+ * itself. For pd-server and bundles they run in pdctl, and the server's lists narrow the download
+ * where they can.
  */
 final class RegionListing {
     private static final String SORT = "--sort";

@@ -6,8 +6,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.model.RegionLists.Listed;
 import org.pdtoolkit.ctl.model.RegionQueries;
 import org.pdtoolkit.ctl.model.RegionScan;
@@ -19,7 +17,6 @@ final class ServerSelection {
     private final RegionQueries queries;
     private final List<KeySpan> spans;
     private final RegionSorter sorter;
-    private boolean served;
     private boolean complete = true;
     private long unreported;
 
@@ -88,13 +85,7 @@ final class ServerSelection {
 
     private Optional<RegionQueries.Page> read(KeySpan span, RegionMeasure measure, int limit) {
         Optional<RegionQueries.Page> page = queries.read(span, measure, limit);
-        if (page.isEmpty() && served) {
-            throw new CtlException(
-                    ExitCode.FAILED,
-                    "a member of an earlier release became the PD leader during the query",
-                    "run the command again");
-        }
-        served = page.isPresent();
+
         unreported += page.map(RegionQueries.Page::unreported).orElse(0L);
         return page;
     }

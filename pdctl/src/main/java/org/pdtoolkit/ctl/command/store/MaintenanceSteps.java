@@ -312,7 +312,9 @@ final class MaintenanceSteps {
         }
     }
 
-    /** Groups stores by the owner to send. pd-node 0.5.0 renews only in the first owner's name. */
+    /**
+     * Groups stores by the owner to send. Only its owner's name renews an exclusive maintenance.
+     */
     static Map<String, List<Long>> byOwner(
             List<Long> stores, Map<Long, Entry> existing, String who) {
         return stores.stream()
@@ -380,7 +382,6 @@ final class MaintenanceSteps {
         await(
                 longest,
                 () -> {
-                    // Filter here too, because pd-node 0.4.0 ignores the owners.
                     List<Entry> mine =
                             maintenance.list().values().stream()
                                     .filter(entry -> stores.contains(entry.store()))

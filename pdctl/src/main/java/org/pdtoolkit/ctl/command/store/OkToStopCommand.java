@@ -10,7 +10,6 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.Outages;
-import org.pdtoolkit.ctl.model.ReplicationStatus;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -59,7 +58,6 @@ final class OkToStopCommand {
 
     private static void run(Invocation call) {
         List<Long> stores = StoreSelection.read(call, EXAMPLE);
-        boolean twoSites = ReplicationStatus.read(call.client()).mode().enabled();
         Outages outages =
                 new Outages(call.client(SCAN_TIMEOUT))
                         .onProgress(call::note)
@@ -91,12 +89,6 @@ final class OkToStopCommand {
             throw verdict.undecided()
                     ? undecided(verdict, outages.secondsUntilReported())
                     : refusal(verdict);
-        }
-        if (twoSites && verdict.drState().isEmpty()) {
-            call.note(
-                    "dr-auto-sync was not checked by this older pd-node: while it is "
-                            + "synchronous, writes also need a"
-                            + " replica in each datacenter, and stall until PD switches to async");
         }
     }
 

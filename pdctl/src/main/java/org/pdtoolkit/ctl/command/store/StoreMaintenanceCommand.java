@@ -59,7 +59,7 @@ final class StoreMaintenanceCommand {
                         .needsCluster()
                         .schema("success");
         MaintenanceSteps.addFlags(StoreSelection.addTo(node));
-        return Poller.withLimit(node, WAIT)
+        return Poller.withWait(node, WAIT)
                 .option(
                         FOR,
                         "TIME",
@@ -85,7 +85,7 @@ final class StoreMaintenanceCommand {
                         .needsCluster()
                         .schema("success");
         StoreSelection.addUnknownTiflashFlag(StoreSelection.addTo(node));
-        return Poller.withLimit(node, WAIT)
+        return Poller.withWait(node, WAIT)
                 .flag(FORCE, "also end another user's exclusive maintenance, or that of a restart")
                 .flag(NOW, "do not wait, for example for a store that will not come back")
                 .about(

@@ -49,7 +49,7 @@ final class StoreRestartCommand {
                         "restart a whole zone, or other label, at a time",
                         CompletionSource.LABELS)
                 .flag(RESUME, "continue the last restart after a failure");
-        Poller.withLimit(node, "maximum time for COMMAND or a wait, default 10m");
+        Poller.withWait(node, "maximum time for COMMAND or a wait, default 10m");
         return Confirmation.flag(MaintenanceSteps.addFlags(node))
                 .about(
                         "Runs COMMAND for each given store, or for all, during a"

@@ -31,7 +31,7 @@ record Outage(List<Host> hosts) {
     enum Data {
         /** The original cluster, which has stores. */
         OLD("10", "", "bootstrap", 90, "7"),
-        /** The same on pd-server or 0.3.0, which report no history. */
+        /** The same on pd-server, which reports no history. */
         LEGACY("", "", "", 0, "7"),
         /** The same after an upgrade. */
         UPGRADED("15", "", "upgrade", 30, "7"),

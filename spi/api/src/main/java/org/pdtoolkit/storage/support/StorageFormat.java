@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -24,9 +23,8 @@ import org.pdtoolkit.storage.StorageException;
  *            +--------- backend
  * </pre>
  *
- * <p>Each {@linkplain #requiredFeatures required feature} follows the backend's name, as in {@code
- * file--needs-gc-hold}. Releases up to 0.4.0 take that for an unknown backend, and refuse the
- * directory.
+ * <p>The backend's name may be followed by features that a release needs to serve the directory, as
+ * in {@code file--needs-gc-hold}. This release writes none, and refuses those that it lacks.
  *
  * <p>The file is replaced atomically (write a temporary file, fsync, rename, fsync the directory),
  * so a crash never tears it.
@@ -37,6 +35,7 @@ import org.pdtoolkit.storage.StorageException;
 public record StorageFormat(String backend, int version) {
     static final String FILE = "FORMAT";
     private static final String NEEDS = "--needs-";
+    private static final List<String> FEATURES = List.of("gc-hold", "stop-marker");
 
     private static final int BYTES_MAX = 256;
     private static final Pattern LINE =
@@ -59,35 +58,9 @@ public record StorageFormat(String backend, int version) {
      * {@code FORMAT} file.
      *
      * @throws StorageException.Corrupt if the file is malformed or its checksum is wrong
+     * @throws StorageException.Incompatible if it names a feature that this release lacks
      */
     public static Optional<StorageFormat> of(Path directory) throws IOException {
-        return stored(directory)
-                .map(line -> new StorageFormat(line.backend.split(NEEDS, -1)[0], line.version));
-    }
-
-    /**
-     * Returns the features that a release must have to serve the directory. They belong to the
-     * node, and a backend ignores them.
-     */
-    public static List<String> requiredFeatures(Path directory) throws IOException {
-        return stored(directory).stream()
-                .flatMap(line -> Arrays.stream(line.backend.split(NEEDS, -1)).skip(1))
-                .toList();
-    }
-
-    /**
-     * Durably replaces the required features. Does nothing if they are unchanged, or if there is no
-     * {@code FORMAT} file.
-     */
-    public static void requireFeatures(Path directory, List<String> features) throws IOException {
-        Optional<StorageFormat> format = of(directory);
-        if (format.isPresent() && !features.equals(requiredFeatures(directory))) {
-            format.get().write(directory, features);
-        }
-    }
-
-    /** Reads the file, and leaves the required features in the name of the backend. */
-    private static Optional<StorageFormat> stored(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         String text;
         try {
@@ -105,27 +78,22 @@ public record StorageFormat(String backend, int version) {
         if (!crc(matcher.group(1)).equals(matcher.group(4))) {
             throw corrupt(file, "checksum " + matcher.group(4));
         }
-        return Optional.of(new StorageFormat(matcher.group(2), Integer.parseInt(matcher.group(3))));
-    }
-
-    /**
-     * Durably writes this format to the directory's {@code FORMAT} file, and keeps its required
-     * features.
-     */
-    public void write(Path directory) throws IOException {
-        List<String> features;
-        try {
-            features = requiredFeatures(directory);
-        } catch (StorageException.Corrupt replaced) {
-            features = List.of();
+        List<String> names = List.of(matcher.group(2).split(NEEDS, -1));
+        for (String feature : names.subList(1, names.size())) {
+            if (!FEATURES.contains(feature)) {
+                throw new StorageException.Incompatible(
+                        ("%s needs the feature '%s', which this release lacks; nothing was changed."
+                                        + " Use the release that wrote the directory, or a"
+                                        + " newer one")
+                                .formatted(directory, feature));
+            }
         }
-        write(directory, features);
+        return Optional.of(new StorageFormat(names.get(0), Integer.parseInt(matcher.group(3))));
     }
 
-    private void write(Path directory, List<String> features) throws IOException {
-        StringBuilder name = new StringBuilder(backend);
-        features.forEach(feature -> name.append(NEEDS).append(feature));
-        String text = "pd-storage " + name + " " + version + " ";
+    /** Durably writes this format to the directory's {@code FORMAT} file. */
+    public void write(Path directory) throws IOException {
+        String text = "pd-storage " + backend + " " + version + " ";
         byte[] line = (text + crc(text) + "\n").getBytes(StandardCharsets.ISO_8859_1);
         DurableFiles.replace(directory.resolve(FILE), line);
     }

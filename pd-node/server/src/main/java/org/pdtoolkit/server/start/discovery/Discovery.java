@@ -124,6 +124,6 @@ public final class Discovery {
                         Long.toHexString(ClusterIdentity.memberId(urls, token)),
                         config.name(),
                         urls);
-        return new DiscoveryProtocol(registry, self, Backoff.real());
+        return new DiscoveryProtocol(registry, self, RetryPause.real());
     }
 }

@@ -46,9 +46,9 @@ final class DiscoveryProtocol {
 
     private final Registry registry;
     private final Self self;
-    private final Backoff backoff;
+    private final RetryPause backoff;
 
-    DiscoveryProtocol(Registry registry, Self self, Backoff backoff) {
+    DiscoveryProtocol(Registry registry, Self self, RetryPause backoff) {
         this.registry = registry;
         this.self = self;
         this.backoff = backoff;

@@ -13,7 +13,7 @@ import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.net.tls.TlsContexts;
-import org.pdtoolkit.net.tls.TlsFileException;
+import org.pdtoolkit.units.TlsFileException;
 
 /** One gRPC endpoint of a registry. It connects on first use. */
 final class RegistryEndpoint implements AutoCloseable {

@@ -1,4 +1,4 @@
-package org.pdtoolkit.tools.training;
+package org.pdtoolkit.tests.bench;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

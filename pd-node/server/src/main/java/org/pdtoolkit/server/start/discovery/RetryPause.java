@@ -3,14 +3,14 @@ package org.pdtoolkit.server.start.discovery;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.units.Backoff;
 
 /**
  * Exponential backoff after consecutive failures: 2, 4, 8, up to 256 seconds, as in etcd's
  * discovery.
  */
-final class Backoff {
-    private static final Logger LOG = LogManager.getLogger(Backoff.class);
-    private static final int DOUBLINGS_MAX = 8;
+final class RetryPause {
+    private static final Logger LOG = LogManager.getLogger(RetryPause.class);
 
     /** Sleeps between retries. Tests substitute an implementation that does not sleep. */
     @FunctionalInterface
@@ -19,24 +19,23 @@ final class Backoff {
     }
 
     private final Pause pause;
-    private int failures;
+    private final Backoff backoff = new Backoff(2, 256);
 
-    Backoff(Pause pause) {
+    RetryPause(Pause pause) {
         this.pause = pause;
     }
 
-    static Backoff real() {
-        return new Backoff(seconds -> Thread.sleep(1_000 * seconds));
+    static RetryPause real() {
+        return new RetryPause(seconds -> Thread.sleep(1_000 * seconds));
     }
 
     void success() {
-        failures = 0;
+        backoff.reset();
     }
 
     /** Logs the failure and sleeps for the next backoff interval. */
     void failure(RegistryUnavailableException cause) {
-        failures = Math.min(failures + 1, DOUBLINGS_MAX);
-        long seconds = 1L << failures;
+        long seconds = backoff.onFailure(0);
         LOG.warn(
                 "the discovery service is unavailable: retry-in={}s cause=\"{}\"",
                 seconds,

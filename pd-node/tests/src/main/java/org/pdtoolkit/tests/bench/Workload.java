@@ -1,4 +1,4 @@
-package org.pdtoolkit.tools.training;
+package org.pdtoolkit.tests.bench;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;

@@ -9,12 +9,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.pdtoolkit.member.start.NodeStartException;
 
-class BackoffTest {
+class RetryPauseTest {
     private static final RegistryUnavailableException FAILURE =
             new RegistryUnavailableException("connection refused");
 
     private final List<Long> waits = new ArrayList<>();
-    private final Backoff backoff = new Backoff(waits::add);
+    private final RetryPause backoff = new RetryPause(waits::add);
 
     @Test
     void doublesUntilAFewMinutesAndThenStays() {
@@ -35,8 +35,8 @@ class BackoffTest {
 
     @Test
     void anInterruptEndsTheWaiting() {
-        Backoff interrupted =
-                new Backoff(
+        RetryPause interrupted =
+                new RetryPause(
                         seconds -> {
                             throw new InterruptedException();
                         });

@@ -1,4 +1,4 @@
-package org.pdtoolkit.tools.training;
+package org.pdtoolkit.tests.bench;
 
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;

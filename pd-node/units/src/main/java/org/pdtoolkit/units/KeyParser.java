@@ -1,4 +1,4 @@
-package org.pdtoolkit.net.tls;
+package org.pdtoolkit.units;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
@@ -10,8 +10,7 @@ import java.security.PublicKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
-import org.pdtoolkit.net.tls.PemFile.Block;
-import org.pdtoolkit.units.PrivateKeys;
+import org.pdtoolkit.units.PemFile.Block;
 
 /**
  * Parses the key formats that OpenSSL writes. The JDK reads only PKCS #8, so PKCS #1 and SEC 1 keys

@@ -1,9 +1,8 @@
-package org.pdtoolkit.net.tls;
+package org.pdtoolkit.units;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,7 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.pdtoolkit.units.CertificateChains;
+import org.apache.commons.io.IOUtils;
 
 /**
  * A parsed PEM file, as written by OpenSSL, cfssl, TiUP or an editor. Surrounding text and
@@ -39,7 +38,7 @@ public record PemFile(String name, List<Block> blocks) {
      * @param type the label after BEGIN
      * @param headers the header lines before the data, usually empty
      */
-    record Block(String type, String headers, byte[] der) {}
+    public record Block(String type, String headers, byte[] der) {}
 
     /**
      * Reads and parses a file.
@@ -50,7 +49,8 @@ public record PemFile(String name, List<Block> blocks) {
         return of(file.toString(), bytes(file));
     }
 
-    static byte[] bytes(Path file) {
+    /** Reads a file, and throws {@link TlsFileException} if that fails. */
+    public static byte[] bytes(Path file) {
         try {
             return Files.readAllBytes(file);
         } catch (NoSuchFileException e) {
@@ -60,9 +60,19 @@ public record PemFile(String name, List<Block> blocks) {
         }
     }
 
-    static PemFile of(String name, byte[] content) {
+    /**
+     * Parses the content of a file. Only ASCII matters, so invalid bytes around a block are
+     * ignored.
+     */
+    public static PemFile of(String name, byte[] content) {
+        String text;
+        try {
+            text = IOUtils.toString(BomText.reader(new ByteArrayInputStream(content)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         List<Block> blocks = new ArrayList<>();
-        for (Matcher found = BLOCK.matcher(text(content)); found.find(); ) {
+        for (Matcher found = BLOCK.matcher(text); found.find(); ) {
             Matcher headers = HEADERS.matcher(found.group(2));
             StringBuilder lines = new StringBuilder();
             while (headers.find()) {
@@ -77,19 +87,6 @@ public record PemFile(String name, List<Block> blocks) {
             blocks.add(new Block(found.group(1), lines.toString(), der));
         }
         return new PemFile(name, blocks);
-    }
-
-    /** Decodes the file. Windows editors may save it as UTF-16; otherwise only ASCII matters. */
-    private static String text(byte[] content) {
-        Charset charset = StandardCharsets.ISO_8859_1;
-        if (content.length > 1 && (content[0] & 0xFF) == 0xFF && (content[1] & 0xFF) == 0xFE) {
-            charset = StandardCharsets.UTF_16LE;
-        } else if (content.length > 1
-                && (content[0] & 0xFF) == 0xFE
-                && (content[1] & 0xFF) == 0xFF) {
-            charset = StandardCharsets.UTF_16BE;
-        }
-        return new String(content, charset);
     }
 
     /**

@@ -1,0 +1,120 @@
+package org.pdtoolkit.ctl.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import org.apache.commons.io.input.ProxyInputStream;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.ConnectionClosedException;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.MalformedChunkCodingException;
+import org.apache.hc.core5.http.MessageConstraintException;
+import org.apache.hc.core5.http.NoHttpResponseException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
+import org.apache.hc.core5.http.impl.io.SocketHolder;
+import org.apache.hc.core5.http.message.MessageSupport;
+
+/** One HTTP/1.1 request on a socket that the caller opens and closes. */
+final class HttpCall extends DefaultBHttpClientConnection {
+    private static final Http1Config LIMITS =
+            Http1Config.custom().setMaxLineLength(64 << 10).setMaxHeaderCount(1_000).build();
+
+    private final ClassicHttpResponse response;
+    private boolean ended;
+
+    /**
+     * Sends the request, and reads the head of the response.
+     *
+     * @param deadline the {@link System#nanoTime} by which the whole response must arrive. Unlike a
+     *     timeout per read, a deadline also stops a body that trickles in slowly.
+     */
+    HttpCall(Socket socket, ClassicHttpRequest request, long deadline) throws IOException {
+        super(LIMITS, null, StandardCharsets.UTF_8.newEncoder());
+        bind(
+                new SocketHolder(socket) {
+                    @Override
+                    protected InputStream getInputStream(Socket from) throws IOException {
+                        return until(from, deadline);
+                    }
+                });
+        try {
+            sendRequestHeader(request);
+            sendRequestEntity(request);
+            flush();
+            ClassicHttpResponse head = receiveResponseHeader();
+            while (head != null && head.getCode() < 200) {
+                head = receiveResponseHeader();
+            }
+            if (head == null) {
+                throw new NoHttpResponseException("connection closed without a response");
+            }
+            if (ended) {
+                // The parser takes the end of the stream for the end of the headers.
+                throw malformed(null);
+            }
+            if (MessageSupport.canResponseHaveBody(request.getMethod(), head)) {
+                receiveResponseEntity(head);
+            }
+            response = head;
+        } catch (HttpException | MessageConstraintException | IllegalArgumentException e) {
+            throw malformed(e);
+        }
+    }
+
+    private InputStream until(Socket socket, long deadline) throws IOException {
+        return new ProxyInputStream(socket.getInputStream()) {
+            @Override
+            protected void beforeRead(int count) throws IOException {
+                socket.setSoTimeout(Dialer.millisTo(deadline));
+            }
+
+            @Override
+            protected void afterRead(int count) {
+                ended |= count < 0;
+            }
+        };
+    }
+
+    private IOException malformed(Exception cause) {
+        return new IOException(
+                ended ? "the response is truncated" : "the response is not HTTP", cause);
+    }
+
+    int status() {
+        return response.getCode();
+    }
+
+    /** Returns the value of a header, or an empty string. */
+    String header(String name) {
+        Header header = response.getLastHeader(name);
+        return header == null ? "" : header.getValue();
+    }
+
+    ErrorDetails error() {
+        return ErrorDetails.parse(
+                header(ErrorDetails.CODE_HEADER), header(ErrorDetails.HINT_HEADER));
+    }
+
+    /** Returns the body. Closing it has no effect, so that the rest is not downloaded. */
+    InputStream body() throws IOException {
+        if (response.getEntity() == null) {
+            return InputStream.nullInputStream();
+        }
+        return new ProxyInputStream(response.getEntity().getContent()) {
+            @Override
+            protected void handleIOException(IOException e) throws IOException {
+                throw e instanceof ConnectionClosedException
+                                || e instanceof MalformedChunkCodingException
+                        ? malformed(e)
+                        : e;
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+}
