@@ -73,9 +73,9 @@
 
     <!-- The tags that the parts of scripts/test run and leave out. These defaults select the tests of CI. -->
     <test.groups>any() | none()</test.groups>
-    <test.excluded.groups>release,long</test.excluded.groups>
+    <test.excluded.groups>long</test.excluded.groups>
     <!-- The tags that "mvn test" leaves out. -->
-    <test.unit.excluded.groups>slow,release,long</test.unit.excluded.groups>
+    <test.unit.excluded.groups>slow,long</test.unit.excluded.groups>
     <!-- Deterministic tests that only compute: they open no port and do not depend on timing. -->
     <test.simulations>org/pdtoolkit/storage/**/*Test.java, org/pdtoolkit/raft/**/*Test.java,
       org/pdtoolkit/schedule/**/*Test.java, org/pdtoolkit/placement/**/*Test.java,
@@ -372,7 +372,7 @@
             <execution>
               <id>simulation</id>
               <configuration>
-                <groups>(slow | release | long) &amp; (${test.groups})</groups>
+                <groups>(slow | long) &amp; (${test.groups})</groups>
                 <excludedGroups>${test.excluded.groups}</excludedGroups>
                 <includes>
                   <include>${test.simulations}</include>
@@ -382,7 +382,7 @@
             <execution>
               <id>integration</id>
               <configuration>
-                <groups>(slow | release | long) &amp; (${test.groups})</groups>
+                <groups>(slow | long) &amp; (${test.groups})</groups>
                 <excludedGroups>${test.excluded.groups}</excludedGroups>
                 <excludes>
                   <exclude>${test.simulations}</exclude>
@@ -750,7 +750,7 @@
       </build>
     </profile>
     <profile>
-      <!-- A class that is named with -Dtest also runs its slow and release tests, with any number of seeds. -->
+      <!-- A class that is named with -Dtest also runs its slow and long tests, with any number of seeds. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -758,22 +758,10 @@
         </property>
       </activation>
       <properties>
-        <test.excluded.groups>long</test.excluded.groups>
+        <test.excluded.groups>search</test.excluded.groups>
         <test.unit.excluded.groups>${test.excluded.groups}</test.unit.excluded.groups>
         <test.timeout>7d</test.timeout>
         <test.jvm.computing>${test.jvm.optimizing}</test.jvm.computing>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Likewise for a class that starts the packaged programs. -->
-      <id>named-process-tests</id>
-      <activation>
-        <property>
-          <name>it.test</name>
-        </property>
-      </activation>
-      <properties>
-        <test.excluded.groups>long</test.excluded.groups>
       </properties>
     </profile>
     <profile>

@@ -14,16 +14,30 @@ number_property() {
     printf -v "$1" %s "$value"
 }
 
-# Prints a checksum of the sources, tests, scripts and docs.
+# Prints the checksum and the name of each source, test, script and page.
 hash_sources() {
     find pom.xml README.md .mvn man scripts spi storage-* pd-node pdctl \
         \( -name target ! -path '*/src/*' -o -name __pycache__ \) -prune -o -type f -exec sha256sum {} + |
-        LC_ALL=C sort | sha256sum
+        LC_ALL=C sort
+}
+
+# Prints a regular expression for the tests and pages that a part reads: files_of PART
+files_of() {
+    case $1 in
+        simulation) echo '^(spi|storage-[^/]*|pd-node/(raft|schedule|placement|sim))/(.*/)?src/test/' ;;
+        # The modules share test classes, also with pd-node/tests.
+        integration | fuzz | process | recorded | search) echo '/src/test/' ;;
+        guides | real) echo '/src/test/|^man/|[.]md$' ;;
+        soak) echo '^$' ;;
+    esac
 }
 
 # Prints what the result of a part depends on: part_inputs PART
 part_inputs() {
-    echo "$sources $java_build ${properties[*]}"
+    # Every part depends on the product, and none on the pages that record results.
+    awk -v own="$(files_of "$1")" '$2 !~ /\/(TESTED|BENCHMARKS|CHANGELOG)[.]md$/ &&
+        ($2 !~ /\/src\/test\/|^man\/|[.]md$/ || $2 ~ own)' <<<"$sources" | sha256sum
+    echo "$java_build ${properties[*]}"
     [[ $1 != real ]] || env | grep -E '^(TI(KV|DB)_SERVER|PD_SERVERS?|ETCD(UTL)?|TIUP(_CLUSTER)?)=' | sort || true
 }
 
@@ -66,7 +80,7 @@ run_release_part() {
             ;;
         *)
             local status=0
-            selection=('-Dtest.groups=release|long' '-Dtest.excluded.groups=search,real,timing' -Dtest.timeout=2h)
+            selection=(-Dtest.groups=long '-Dtest.excluded.groups=search,real,timing' -Dtest.timeout=2h)
             run_part "$1" || status=1
             if [[ $1 == guides ]]; then
                 # These compare times, so no other test may run beside them.

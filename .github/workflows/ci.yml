@@ -28,9 +28,6 @@ jobs:
               brew install bash && scripts/playground --stores 4 --workload tidb --detach && scripts/test &&
               /bin/bash scripts/pd-node --version && tar -xzf "$(scripts/package --pdctl)" &&
               /bin/bash pdctl-*/bin/pdctl doctor
-          # Installing packages and creating namespaces need root. One job runs all parts, because they share the budget of starts.
-          - name: ci
-            command: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" bash .ci/run
     steps:
       - uses: actions/checkout@v4
         with:
@@ -44,4 +41,29 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: logs of ${{ matrix.name }}
+          path: target/test-logs
+
+  part:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [unit, smoke, simulation, integration, process, tikv-client, recorded, guides]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # RollingUpgradeTest builds the previous release from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      # Installing packages and creating namespaces need root.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" bash .ci/run ${{ matrix.part }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs of ${{ matrix.part }}
           path: target/test-logs

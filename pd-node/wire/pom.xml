@@ -46,9 +46,21 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>messages-and-stubs</id>
+            <id>messages</id>
             <goals>
               <goal>compile</goal>
+            </goals>
+            <!-- The differential tester reads the descriptors. -->
+            <configuration>
+              <writeDescriptorSet>true</writeDescriptorSet>
+              <includeDependenciesInDescriptorSet>true</includeDependenciesInDescriptorSet>
+              <descriptorSetOutputDirectory>${project.build.directory}/descriptors</descriptorSetOutputDirectory>
+              <descriptorSetFileName>messages.desc</descriptorSetFileName>
+            </configuration>
+          </execution>
+          <execution>
+            <id>stubs</id>
+            <goals>
               <goal>compile-custom</goal>
             </goals>
           </execution>

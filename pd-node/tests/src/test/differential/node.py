@@ -14,17 +14,14 @@ import time
 import urllib.error
 import urllib.request
 
-ROOT = pathlib.Path(__file__).resolve().parents[5]
-MESSAGES = ROOT.parent / "shared" / "wire"
-PD_SERVER = os.environ.get("PD_SERVER")
-PD_NODE = os.environ.get("PD_NODE", str(ROOT / "scripts" / "pd-node"))
-if not PD_SERVER or not MESSAGES.is_dir():
-    sys.exit("set PD_SERVER to the path of pd-server; the message tables must be in %s" % MESSAGES)
-sys.path.insert(0, str(MESSAGES / "pd-golden"))
 import grpc
-import replay
 
-WIRE = replay.Wire(str(MESSAGES))
+import messages
+
+PD_SERVER = os.environ.get("PD_SERVER")
+PD_NODE = os.environ.get("PD_NODE", str(messages.ROOT / "scripts" / "pd-node"))
+if not PD_SERVER:
+    sys.exit("set PD_SERVER to the path of pd-server")
 PORT = int(os.environ.get("PORT", 16100))
 # The stores report the first version of pd-server's series.
 VERSION = re.search(r"v(\d+\.\d+)\.", subprocess.check_output([PD_SERVER, "--version"], text=True))[1] + ".0"
@@ -115,12 +112,12 @@ class Node:
 
     def stub(self, name):
         """Returns a method's path, a function that builds its requests, and its codecs."""
-        path, request, response, _ = WIRE.method(name)
+        path, request, response = messages.method(name)
 
         def make(fields):
             if "header" in request.DESCRIPTOR.fields_by_name:
                 fields = {"header": {"cluster_id": self.cluster_id}, **fields}
-            return replay.from_json(request(), fields)
+            return messages.from_json(request, fields)
 
         return (
             path,
@@ -133,7 +130,7 @@ class Node:
         path, make, codec = self.stub(method)
         for _ in range(100 if timeout >= 30 else 1):
             try:
-                return replay.to_json(self.ch.unary_unary(path, **codec)(make(fields), timeout=timeout))
+                return messages.to_json(self.ch.unary_unary(path, **codec)(make(fields), timeout=timeout))
             except grpc.RpcError as error:
                 answer = {"rpc": "%s %s" % (error.code().name, error.details())}
             if "not leader" not in answer["rpc"]:

@@ -6,8 +6,11 @@ import re
 import threading
 import time
 
+import grpc
+
+import messages
 import node
-from node import grpc, replay, until
+from node import until
 
 VOLATILE = {
     "cluster_id",
@@ -258,7 +261,7 @@ class Pair:
             def listen():
                 try:
                     for answer in self.nodes[side].stream("RegionHeartbeat", iter(outbox.get, None), None):
-                        self.said[side].put(replay.to_json(answer))
+                        self.said[side].put(messages.to_json(answer))
                 except grpc.RpcError:
                     if self.streams.get(key) is outbox:
                         del self.streams[key]
@@ -280,7 +283,7 @@ class Pair:
         path, make, codec = self.nodes[side].stub(method)
         call = self.nodes[side].ch.unary_stream(path, **codec)(make(fields), timeout=seconds)
         try:
-            return "ok", replay.to_json(next(call))
+            return "ok", messages.to_json(next(call))
         except grpc.RpcError as e:
             return e.code().name, ""
         finally:

@@ -5,7 +5,8 @@ import re
 import time
 from urllib.parse import quote
 
-from node import MAJOR, WIRE, replay
+import messages
+from node import MAJOR
 
 from areas.base import STORES, Area
 
@@ -166,7 +167,7 @@ class ResourceGroups(Area):
         self.get(self.URL + "groups", shape=self.settings)
         stored = lambda v: [json.loads(x["value"]) for x in v.get("kvs", [])]
         self.grpc("meta_storagepb.MetaStorage/Get", stored, "controller", key="resource_group/controller")
-        kept = lambda v: {x["key"]: self.settings(replay.to_json(self.decode(x["value"]))) for x in v.get("kvs", [])}
+        kept = lambda v: {x["key"]: self.settings(messages.to_json(self.decode(x["value"]))) for x in v.get("kvs", [])}
         self.grpc(
             "meta_storagepb.MetaStorage/Get",
             kept,
@@ -176,7 +177,7 @@ class ResourceGroups(Area):
         )
 
     def decode(self, value):
-        return WIRE.type("resource_manager.ResourceGroup").FromString(
+        return messages.message_class("resource_manager.ResourceGroup").FromString(
             bytes.fromhex(value[4:]) if value.startswith("hex:") else value.encode()
         )
 
@@ -197,7 +198,7 @@ class ResourceGroups(Area):
             "AcquireTokenBuckets " + json.dumps(ask),
             lambda side: (
                 "ok",
-                replay.to_json(next(self.p.nodes[side].stream(self.RPC + "AcquireTokenBuckets", [ask]))),
+                messages.to_json(next(self.p.nodes[side].stream(self.RPC + "AcquireTokenBuckets", [ask]))),
             ),
             True,
         )

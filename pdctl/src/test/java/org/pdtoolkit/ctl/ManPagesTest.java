@@ -32,7 +32,7 @@ class ManPagesTest {
                 present.put(file.getFileName().toString(), Files.readString(file));
             }
         }
-        String how = "mvn -pl pdctl test -Dtest=ManPagesTest -Dtestdata.rewrite=true";
+        String how = "scripts/test ManPagesTest -Dtestdata.rewrite=true";
         assertEquals(made.keySet(), present.keySet(), how);
         for (String name : made.keySet()) {
             assertEquals(made.get(name), present.get(name), name + "; to rewrite: " + how);

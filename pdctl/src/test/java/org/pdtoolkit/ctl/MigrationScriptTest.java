@@ -243,7 +243,7 @@ class MigrationScriptTest {
     /** Unlike the interruptions above, these leave the processes on the hosts running. */
     @ParameterizedTest
     @CsvSource({"systemd", "tiup"})
-    @Tag("release")
+    @Tag("long")
     void standbysThatOutliveAnInterruptedScriptAreStoppedOrUsed(String deployment)
             throws Exception {
         createWorld(deployment);

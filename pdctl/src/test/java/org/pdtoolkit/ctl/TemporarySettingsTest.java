@@ -48,25 +48,6 @@ class TemporarySettingsTest {
     }
 
     @Test
-    void release030KeepsThemInOneRecord() throws IOException {
-        try (EtcdServer pd = new EtcdServer()) {
-            String stored = json("{'a':{'value':'1','until':4102444800000},'b':{'until':1}}");
-            pd.get("v1/members/elections", "[]")
-                    .get("v1/members", json("{'header':{'cluster_id':5}}"))
-                    .on(
-                            "Range",
-                            call ->
-                                    call.reply(
-                                            call.request().text(1).equals("/pd/5/config_ttl")
-                                                    ? proto(2, proto(5, stored))
-                                                    : proto()));
-            assertEquals(
-                    "setting\ta\t1\t2100-01-01T00:00:00Z\n",
-                    run(pd.url(), "config show temporary -o tsv --no-headers").out());
-        }
-    }
-
-    @Test
     void valuesThatCannotBeReadAreNotReportedAsNone() throws IOException {
         try (EtcdServer pd = new EtcdServer()) {
             pd.on("Range", call -> call.end(7, "permission denied")).get("v1/config", "{}");

@@ -277,12 +277,12 @@ class TlsTest {
                     server.crt | nosuch.crt | client.key  | 4    | does not exist
                     server.crt | client.crt | nosuch.key  | 4    | does not exist
                     server.crt | client.crt | .           | 4    | cannot be read
-                    server.crt | client.crt | wrong.key   | 4    | no readable private key
+                    server.crt | client.crt | wrong.key   | 4    | an invalid private key
                     server.crt | client.crt | other.key   | 4    | pass the private key of
                     server.crt | client.crt | pkcs1.key   | 4    | does not match
                     server.crt | client.crt | secret.key  | 4    | an encrypted key
-                    server.crt | client.crt | garbage.key | 4    | no readable private key
-                    server.crt | client.crt | cert.key    | 4    | no readable private key
+                    server.crt | client.crt | garbage.key | 4    | an invalid private key
+                    server.crt | client.crt | cert.key    | 4    | no private key
                     server.crt | client.crt | rsa.key     | 4    | pass the private key of
                     """)
     void aWrongFileIsNamedWithWhatWasExpected(

@@ -13,7 +13,7 @@ import org.pdtoolkit.ctl.command.HelpPage;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Checks that a command with one typo gets the intended command as a suggestion. */
-@Tag("release")
+@Tag("long")
 class TypoTest {
     private static final double RIGHT_LEAST = 0.9;
 

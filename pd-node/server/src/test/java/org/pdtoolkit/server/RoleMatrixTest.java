@@ -76,7 +76,7 @@ class RoleMatrixTest {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void certificates() throws IOException {
         try (RoleCluster cluster = start(true)) {
             for (String name : List.of("stranger", "reader", "store", "operator", "admin")) {

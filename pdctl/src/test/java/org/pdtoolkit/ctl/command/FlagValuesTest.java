@@ -28,7 +28,7 @@ class FlagValuesTest {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void allGlobalFlags() {
         check(valued(CommandTree.ROOT.flags()));
     }

@@ -15,7 +15,7 @@ import org.pdtoolkit.schedule.forecast.Outcome;
  * Compares forecasts with what the scheduler does, and prints the errors. {@code -Dforecast.first}
  * and {@code -Dforecast.seeds} select other seeds.
  */
-@Tag("release")
+@Tag("long")
 class ForecastAccuracyTest {
     /** In a shorter change, the random delay of the last snapshot dominates the time. */
     private static final long LONG_SECONDS = 120;

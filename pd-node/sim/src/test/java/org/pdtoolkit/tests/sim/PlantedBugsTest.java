@@ -15,9 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.mutation.PatchedClasses;
-import org.pdtoolkit.tests.support.LongSlice;
 
 /**
  * Verifies that the simulation detects each injected bug. Otherwise a passing run would prove
@@ -46,7 +44,7 @@ class PlantedBugsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("release")
+    @Tag("long")
     void isFound(PlantedBug bug) {
         requireFound(bug, findSeedThatShows(bug, SEEDS_MAX));
     }
@@ -62,9 +60,8 @@ class PlantedBugsTest {
 
     /** Tagged long, because each bug loads and compiles the whole server again. */
     @Tag("long")
-    @Tag(LongSlice.SHARED)
     @ParameterizedTest
-    @MethodSource("serverBugs")
+    @EnumSource
     void isFoundInTheWholeServer(ServerBug bug) {
         PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
         Object found = product.call("tests.sim.PlantedBugsTest", "findServerSeed", bug.name());
@@ -72,13 +69,9 @@ class PlantedBugsTest {
         requireFound(bug, (long) found);
     }
 
-    static List<ServerBug> serverBugs() {
-        return LongSlice.share(List.of(ServerBug.values()));
-    }
-
     @ParameterizedTest
     @EnumSource
-    @Tag("release")
+    @Tag("long")
     void isFoundByTheOperator(OperatorBug bug) {
         PatchedClasses product = new PatchedClasses("org.pdtoolkit.", bug.patches());
         Object found = product.call("tests.sim.PlantedBugsTest", "findOperatorSeed", bug.name());

@@ -103,10 +103,8 @@ final class SeedRunner {
                             + seed
                             + ": "
                             + failure.getMessage()
-                            + "; repeat it with: mvn -pl pd-node/sim -am test"
-                            + " -Dsurefire.failIfNoSpecifiedTests=false"
-                            + " -Dtest="
-                            + test.getName()
+                            + "; repeat it with: scripts/test "
+                            + test.getSimpleName()
                             + " -Dsim.seed="
                             + seed
                             + "; members "

@@ -6,7 +6,7 @@ import java.util.Optional;
  * The seeds of a test tagged "long" and "search", from {@code first} up to but excluding {@link
  * #end}.
  *
- * @param fresh whether these are the few seeds of a round of the search, or of a {@link LongSlice}
+ * @param fresh whether these are the few seeds of a round of the search
  */
 public record Seeds(long first, int count, boolean fresh) {
     /** Above the seeds of every full run. */
@@ -17,12 +17,7 @@ public record Seeds(long first, int count, boolean fresh) {
 
     /** Returns the given seeds in a full run, and fewer in a round, which no other round gets. */
     public static Seeds ofLongRun(long first, int count) {
-        return of(first, count, round());
-    }
-
-    /** Returns the number of the running round or slice, or nothing in any other run. */
-    static Optional<Long> round() {
-        return Optional.ofNullable(Long.getLong("test.slice"));
+        return of(first, count, Optional.ofNullable(Long.getLong("test.slice")));
     }
 
     static Seeds of(long first, int count, Optional<Long> round) {

@@ -48,7 +48,7 @@ class BurstTest {
 
     @ParameterizedTest(name = "TLS: {0}")
     @ValueSource(booleans = {false, true})
-    @Tag("release")
+    @Tag("long")
     void everyCallGetsItsResponseInValidFrames(boolean secure) throws Exception {
         run(secure, FIRST_SEED + (secure ? SEEDS : 0), SEEDS, List.of());
     }

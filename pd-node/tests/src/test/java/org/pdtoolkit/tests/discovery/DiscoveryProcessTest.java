@@ -23,7 +23,7 @@ import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.Member;
 
 /** Bootstraps real processes through discovery, without a static member list. */
-@Tag("release")
+@Tag("long")
 class DiscoveryProcessTest {
     private static final int NODES = 4;
 

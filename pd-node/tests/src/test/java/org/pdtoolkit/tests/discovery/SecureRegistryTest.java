@@ -31,7 +31,7 @@ import org.pdtoolkit.wire.etcdserverpb.AuthUserAddRequest;
 import org.pdtoolkit.wire.etcdserverpb.AuthUserGrantRoleRequest;
 
 /** Tests a TLS registry that requires a client certificate, a user and a password. */
-@Tag("release")
+@Tag("long")
 class SecureRegistryTest {
     private static final String TOKEN = "t";
 

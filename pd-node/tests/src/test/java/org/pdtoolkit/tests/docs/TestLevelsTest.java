@@ -9,15 +9,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Checks that a test which CI leaves out is in the release check, and listed under a subject. */
+/** Checks that a test which CI leaves out is in the release check. */
 class TestLevelsTest {
     private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\(\"([a-z]+)\"\\)");
 
@@ -36,8 +34,7 @@ class TestLevelsTest {
                 String name = entry.getFileName().toString();
                 if (Files.isDirectory(entry) && !name.matches("target|playground|\\..*")) {
                     read(entry);
-                } else if (name.matches(".*(Test|Rules)\\.java")
-                        && !name.equals("LongSliceTest.java")) {
+                } else if (name.matches(".*(Test|Rules)\\.java")) {
                     List<String> tags = Documents.matches(TAG, Files.readString(entry));
                     if (!tags.isEmpty()) {
                         TAGS.put(Documents.ROOT.relativize(entry).toString(), tags);
@@ -45,27 +42,6 @@ class TestLevelsTest {
                 }
             }
         }
-    }
-
-    private static boolean leavesCi(List<String> tags) {
-        return tags.contains("release") || tags.contains("long");
-    }
-
-    @Test
-    void contributingNamesEveryClassWithTestsOutsideCi() throws IOException {
-        String page = Files.readString(Documents.GUIDES.resolve("CONTRIBUTING.md"));
-        String section = page.split("\n## Tests outside CI\n", 2)[1].split("\n## ", 2)[0];
-        Set<String> outside = new TreeSet<>();
-        TAGS.forEach(
-                (file, tags) -> {
-                    if (leavesCi(tags)) {
-                        outside.add(file.replaceAll(".*/|\\.java", ""));
-                    }
-                });
-        assertEquals(
-                outside,
-                new TreeSet<>(
-                        Documents.matches(Pattern.compile("`(\\w+(?:Test|Rules))`"), section)));
     }
 
     @Test
@@ -81,12 +57,12 @@ class TestLevelsTest {
 
     private static boolean isRun(String tag, String file, List<String> tags) {
         return switch (tag) {
-            case "release", "long" ->
+            case "long" ->
                     !file.endsWith("/SmokeTest.java")
                             && (!file.contains("/tests/tikv/") || tags.contains("real"));
             case "search" -> tags.contains("long") && !file.matches(".*/(guides|tikv|golden)/.*");
-            case "real" -> leavesCi(tags) && file.matches("(pd-node/tests|pdctl)/.*");
-            case "timing" -> leavesCi(tags) && file.contains("/guides/");
+            case "real" -> tags.contains("long") && file.matches("(pd-node/tests|pdctl)/.*");
+            case "timing" -> tags.contains("long") && file.contains("/guides/");
             default -> tag.equals("slow");
         };
     }

@@ -59,7 +59,7 @@ import org.pdtoolkit.tools.snapshot.SnapshotCommand;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("release")
+@Tag("long")
 class JetcdAdminTest {
     private static final String DENIED = "PERMISSION_DENIED: etcdserver: permission denied";
 

@@ -66,7 +66,7 @@ class GoldenTest {
     }
 
     /** The set "ctl" sends most of the same requests through pdctl. */
-    @Tag("release")
+    @Tag("long")
     @TestFactory
     Stream<DynamicTest> scenariosWithoutPdctl() throws Exception {
         assumeTrue(

@@ -36,7 +36,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.UpdateServiceGCSafePointRequest;
 
 /** Makes each shipped alert fire in a real Prometheus, by its cause in members under mutual TLS. */
-@Tag("release")
+@Tag("long")
 class AlertsTest {
     private static final String API = "/pd/api/v1/";
     private static final List<String> MEMBERS = List.of("pd1", "pd2", "pd3");

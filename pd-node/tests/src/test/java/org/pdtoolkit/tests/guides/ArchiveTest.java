@@ -117,7 +117,7 @@ class ArchiveTest {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void theDebianPackagePassesLintianAndHasNoDeadLink() throws IOException {
         Path deb = Files.copy(Packages.deb(), home.resolve("pd-toolkit.deb"));
 
@@ -148,7 +148,7 @@ class ArchiveTest {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void theRpmPassesRpmlint() throws IOException {
         assumeTrue(shell.succeeds("command -v rpmlint"), "rpmlint is not installed");
         Files.copy(Packages.rpm(), home.resolve(Packages.rpm().getFileName()));

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.tests.guides.Examination.Problem;
 
 /** Runs the faults without TLS, and adds those of settings, which TLS does not affect. */
-@Tag("release")
+@Tag("long")
 class DoctorPlaintextTest extends DoctorFaults {
     @Override
     boolean tls() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the guide to draining a store, and checks explain, wait and top as the cluster fails. */
-@Tag("release")
+@Tag("long")
 class DrainGuideTest {
     private GuideHost host;
 

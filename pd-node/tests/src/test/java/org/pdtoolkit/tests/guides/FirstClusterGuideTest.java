@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the guides to a first cluster and to its sizing, with the example files that ship. Simulated
  * stores take the place of TiKV, unless {@code TIKV_SERVER} names a tikv-server binary.
  */
-@Tag("release")
+@Tag("long")
 class FirstClusterGuideTest {
     private static final String RECORD_PID = "#!/usr/bin/env bash\necho $$ >>~/store-pids\n";
 

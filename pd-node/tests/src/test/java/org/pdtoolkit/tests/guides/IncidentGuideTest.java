@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Plays an incident on three members, and runs the guide to investigating it: a hot range moves, a
  * store dies, a limit is changed, the PD leader is killed, and all members restart.
  */
-@Tag("release")
+@Tag("long")
 class IncidentGuideTest {
     /**
      * Prints the row and the time of each cell of the heat map above 4 MB/s, which is half the rate

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Runs the installation guide. Commands that need root run in a {@link ScratchSystem}. */
-@Tag("release")
+@Tag("long")
 class InstallGuideTest {
     private static final String BUILD = "Build the packages";
     private static final String DEB = "From the Debian package";

@@ -130,7 +130,7 @@ class LostQuorumGuideTest {
 
     /** The newest log is on a stopped member, and the only live member lags. */
     @Test
-    @Tag("release")
+    @Tag("long")
     void keepsTheNewestLogUnderMutualTlsAndAuthentication() {
         assumeTrue(host.attempt("command -v curl").exitCode() == 0, "curl is not installed");
         host.configure(

@@ -38,7 +38,7 @@ import org.pdtoolkit.units.PdRelease;
  */
 @Timeout(1_800)
 @Tag("real")
-@Tag("release")
+@Tag("long")
 class MigrateGuideTest {
     private static final long PAUSE_MILLIS_MAX = Long.getLong("migrate.pause-ms", 45_000);
     private static final String ALL_ROUTED = "every key has a region with a leader";

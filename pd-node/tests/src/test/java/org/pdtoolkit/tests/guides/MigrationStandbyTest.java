@@ -14,7 +14,7 @@ import org.pdtoolkit.tests.process.NodeProcess;
  * Runs the migration script's move with real standbys, and needs no pd-server: the old members are
  * pd-node too. As with TiUP, old and new members share their units and directories.
  */
-@Tag("release")
+@Tag("long")
 class MigrationStandbyTest {
     private static final String PLAN =
             """

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs move-members.md, and tries the updates that pdctl must refuse. */
-@Tag("release")
+@Tag("long")
 class MoveMembersGuideTest {
     private static final String ONE = "Move one member";
     private static final String ALL = "Move all members";

@@ -71,7 +71,7 @@ class PortabilityTest {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void theTrainingAndThePlaygroundNeedNoGnuTool() {
         assertEquals("", shell.run("toolkit/lib/pd-toolkit/scripts/class-data --train"));
 
@@ -80,7 +80,7 @@ class PortabilityTest {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     @Tag("real")
     void theLaunchersWorkWithBash32AndOtherScriptsAskForANewerOne() {
         assumeTrue(System.getenv("OLD_BASH") != null, "set OLD_BASH to the path of Bash 3.2");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Turns roles on in a running cluster as the guide says, and runs stores under the store role. */
-@Tag("release")
+@Tag("long")
 class RolesGuideTest {
     private static final String TLS =
             """

@@ -26,7 +26,7 @@ import org.pdtoolkit.tests.support.Elections;
  * Upgrades three members from an older release with {@code pd-rolling-restart}, under timestamp and
  * KV load, and then goes back. On the way, {@link BuildComparison} compares the two builds.
  */
-@Tag("release")
+@Tag("long")
 class RollingUpgradeTest {
 
     private static final String LEADER_CHANGES = "pdctl member history -o raw --jq '.[].cause'";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the guide to settings files, and then {@code settings-files.txt}, on one member. */
-@Tag("release")
+@Tag("long")
 class SettingsGuideTest {
     private static final String ERROR = "pdctl: ";
 

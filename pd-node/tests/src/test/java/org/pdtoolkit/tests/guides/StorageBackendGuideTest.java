@@ -28,7 +28,7 @@ import org.pdtoolkit.tests.support.Ports;
  * Follows the guide from the release archive, outside the checkout: builds the example backend,
  * passes the kit, and runs it beside {@code file} and {@code h2} through a kill -9.
  */
-@Tag("release")
+@Tag("long")
 class StorageBackendGuideTest {
     /** The sections that a developer runs in one terminal, without a cluster. */
     private static final String[] DEVELOP = {

@@ -24,7 +24,7 @@ import org.pdtoolkit.tests.process.NodeProcess;
  * <p>The environment variable {@code PD_SERVER} is the path of pd-server. Without it, pdctl's code
  * for pd-server runs against pd-node with the newer routes hidden.
  */
-@Tag("release")
+@Tag("long")
 class StoreMaintenanceGuideTest {
     /** Restarts the store whose number ends the host name. */
     private static final String SSH =

@@ -22,7 +22,7 @@ import org.pdtoolkit.tests.support.TestHttp;
 /**
  * Compares the HTTP API, the metrics and pdctl on each state of a store, under changing leaders.
  */
-@Tag("release")
+@Tag("long")
 class StoreStatesTest {
     private static final Pattern STATE =
             Pattern.compile(

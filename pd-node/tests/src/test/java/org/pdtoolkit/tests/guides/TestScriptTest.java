@@ -92,6 +92,25 @@ class TestScriptTest {
     }
 
     @Test
+    void aNamedTestRunsInThePartThatCanRunIt() {
+        shell.run(
+                """
+        mkdir -p pdctl/src/test/java/a pd-node/tests/src/test/java/b/guides
+        touch pdctl/src/test/java/a/TlsTest.java
+        touch pd-node/tests/src/test/java/b/guides/TlsGuideTest.java
+        """);
+        run("scripts/test TlsTest#typo", 1, "FAILED: no test ran");
+        inPart("modules", "echo 'Tests run: 1'");
+        assertEquals("build modules", run("scripts/test TlsTest#one", 0, "PASSED"));
+        assertTrue(shell.succeeds("grep 'groups=nothing -Dtest=a/TlsTest#one ' arguments"));
+        run("scripts/test 'Tls*'", 0, "PASSED");
+        assertTrue(
+                shell.succeeds(
+                        "grep '@guides .*=search .*it.test=b/guides/TlsGuideTest ' arguments"));
+        run("scripts/test NoTest", 2, "scripts/test: no test class matches");
+    }
+
+    @Test
     void aFailureInTheBackgroundFailsTheRun() {
         inPart("simulation", "exit 3");
         run("scripts/test simulation smoke", 1, "FAILED: simulation");
@@ -107,7 +126,7 @@ class TestScriptTest {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void theReleaseCheckResumesAndNamesWhatItLacks() {
         inPart("process", "fail");
         inPart("real", "[[ $TIKV_SERVER == new ]] || outcome='<skipped>set TIKV_SERVER</skipped>'");
@@ -125,6 +144,15 @@ class TestScriptTest {
         assertEquals("build process", run(RELEASE, 0, "INCOMPLETE"));
         assertTrue(output.contains("Not checked:\n  pdctl ATest: set TIKV_SERVER"), output);
         assertEquals("build real", run("TIKV_SERVER=new " + RELEASE, 0, "PASSED"));
+
+        shell.run("mkdir -p pd-node/docs pdctl/src/test; touch pd-node/docs/TESTED.md");
+        assertEquals("", run("TIKV_SERVER=new " + RELEASE, 0, "PASSED"));
+        shell.run("touch pd-node/docs/PDCTL.md");
+        assertEquals("build guides guides-timing real", run(RELEASE, 0, "INCOMPLETE"));
+        shell.run("touch pdctl/src/test/data");
+        assertEquals("build fuzz", run(RELEASE + " fuzz", 0, "INCOMPLETE"));
+        assertTrue(output.contains("the part process: not run"), output);
+        assertFalse(output.matches("(?s).*the part (simulation|soak): not run.*"), output);
 
         assertEquals("build fuzz", run("echo >>pom.xml; " + RELEASE + " fuzz", 0, "INCOMPLETE"));
         assertTrue(output.contains("the part soak: not run"), output);

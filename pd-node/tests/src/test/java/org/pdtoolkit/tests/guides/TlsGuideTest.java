@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.units.PemFile;
 
 /** Runs tls.md: three members with mutual TLS, from the first certificate to a new CA. */
-@Tag("release")
+@Tag("long")
 class TlsGuideTest {
     @TempDir Path directory;
 

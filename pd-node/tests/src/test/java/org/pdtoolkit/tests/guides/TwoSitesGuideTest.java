@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the guide to two sites, except for the planned stop: that waits for the stores to
  * acknowledge each state, which {@code pd-node stores} does not do.
  */
-@Tag("release")
+@Tag("long")
 class TwoSitesGuideTest {
     @Test
     void setsUpTwoSitesAndRecoversInTheSecond(@TempDir Path directory) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the upgrade guide under mutual TLS, with one release. {@link RollingUpgradeTest} starts from
  * an older one.
  */
-@Tag("release")
+@Tag("long")
 class UpgradeTest {
     private static final String PIDS =
             "for n in 1 2 3; do cat \"$GUIDE_HOST\"/run/pd-node@pd$n.service.pid; echo; done";

@@ -30,7 +30,7 @@ import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Tests the audit log of real members, and checks their responses against the API description. */
-@Tag("release")
+@Tag("long")
 class AuditProcessTest {
 
     /**

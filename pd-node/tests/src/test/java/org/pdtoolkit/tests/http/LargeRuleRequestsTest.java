@@ -22,7 +22,7 @@ import org.pdtoolkit.tests.process.LocalCluster;
  * Sends TiDB's requests for a table with the maximum number of partitions to a member with a 256
  * MiB heap.
  */
-@Tag("release")
+@Tag("long")
 class LargeRuleRequestsTest {
     private static final int PARTITIONS = 8_192;
     private static final int RANGES = 20_000;

@@ -42,7 +42,7 @@ import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
  * Moves the metrics of real members with real events, and checks the shipped queries against their
  * series.
  */
-@Tag("release")
+@Tag("long")
 class MetricsProcessTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
     private static final Pattern SELECTOR = Pattern.compile("(\\w+)\\{([^}]*)}");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tools.certs.CertsCommand;
 
 /** Checks the scrape example, the alert rules and the dashboard with promtool. */
-@Tag("release")
+@Tag("long")
 class MonitoringFilesTest {
     @TempDir Path directory;
 

@@ -22,7 +22,7 @@ import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.TestHttp;
 
 /** Checks what clients, doctor and recover see after a slip that could split the cluster. */
-@Tag("release")
+@Tag("long")
 class AdministratorSlipsTest {
     private static final String KEY = "{\"key\":\"YQ==\"}";
     private static final String API = "/pd/api/v1";

@@ -33,7 +33,7 @@ import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 
 /** Users, roles, tokens, alarms and the quota on real processes. */
-@Tag("release")
+@Tag("long")
 class AuthProcessTest {
     private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
     private static final String NOBODY = "INVALID_ARGUMENT etcdserver: user name is empty";

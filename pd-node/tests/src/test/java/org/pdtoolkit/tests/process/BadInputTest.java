@@ -28,7 +28,7 @@ import org.pdtoolkit.tests.support.Ports;
  * Operator mistakes and invalid client input produce a clear error and the right status, and lose
  * no data.
  */
-@Tag("release")
+@Tag("long")
 class BadInputTest {
     private static final int GARBAGE_CONNECTIONS = 10_000;
 

@@ -29,7 +29,7 @@ import org.pdtoolkit.tests.support.Elections;
  * Takes three members with stores through a renewal, a wrong renewal and a new CA, as the TLS guide
  * describes them, while a client takes timestamps.
  */
-@Tag("release")
+@Tag("long")
 class CertificateChangesTest {
     private static final List<String> NAMES = List.of("pd", "tikv", "admin");
 

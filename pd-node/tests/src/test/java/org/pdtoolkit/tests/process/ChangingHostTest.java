@@ -18,7 +18,7 @@ import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tests.support.TestHttp;
 
 /** Runs a member through its launcher on a host that has limits, and changes under the member. */
-@Tag("release")
+@Tag("long")
 class ChangingHostTest {
     private static final String PUT = "{\"key\":\"aw==\",\"value\":\"%s\"}";
 

@@ -36,7 +36,7 @@ import org.pdtoolkit.wire.pdpb.StoreStats;
  * A three-member cluster keeps serving despite unreadable records and a crash during a large
  * change.
  */
-@Tag("release")
+@Tag("long")
 class ContainmentProcessTest {
     private static final String API = "/pd/api/v1/";
     private static final TestHttp HTTP = TestHttp.plain();

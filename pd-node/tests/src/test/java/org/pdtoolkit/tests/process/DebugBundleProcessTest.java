@@ -53,7 +53,7 @@ import org.pdtoolkit.wire.pdpb.StoreGlobalConfigRequest;
  * <p>In the templates, {@code <name>} is a secret and {@code <raw:name>} a region key; see {@link
  * #fill}.
  */
-@Tag("release")
+@Tag("long")
 class DebugBundleProcessTest {
     private static final Pattern PLACEHOLDER = Pattern.compile("<(?:(\\w+):)?([\\w-]+)>");
 

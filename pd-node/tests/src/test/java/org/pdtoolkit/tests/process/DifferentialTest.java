@@ -26,8 +26,7 @@ class DifferentialTest {
     @Test
     void pdNodeRespondsAsPdServerDoes(@TempDir Path directory) throws Exception {
         assumeTrue(System.getenv("PD_SERVER") != null, "set PD_SERVER to the path of pd-server");
-        Path messages = Path.of("../../../shared/wire").toAbsolutePath().normalize();
-        assumeTrue(Files.isDirectory(messages), "shared folder not found: " + messages);
+
         Path output = directory.resolve("output");
         ProcessBuilder builder =
                 new ProcessBuilder(

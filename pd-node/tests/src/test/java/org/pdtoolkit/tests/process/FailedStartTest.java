@@ -29,7 +29,7 @@ import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Tests the exit code of a failed start, and that systemd receives no READY before it. */
-@Tag("release")
+@Tag("long")
 class FailedStartTest {
 
     @TempDir Path directory;

@@ -27,7 +27,7 @@ import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 /**
  * A node with default settings rejects writes before its heap is full, and can recover afterwards.
  */
-@Tag("release")
+@Tag("long")
 class FullHeapTest {
     private static final String FULL =
             "RESOURCE_EXHAUSTED etcdserver: mvcc: database space exceeded";

@@ -43,7 +43,7 @@ import org.pdtoolkit.tests.support.Elections;
  * step, {@code certs}, {@code doctor} and {@code member ok-to-stop} must say what real handshakes
  * do.
  */
-@Tag("release")
+@Tag("long")
 class GeneratedRotationsTest {
     private static final List<String> MEMBERS = List.of("pd1", "pd2", "pd3");
     private static final List<String> CLIENTS = List.of("tikv1", "tikv2");

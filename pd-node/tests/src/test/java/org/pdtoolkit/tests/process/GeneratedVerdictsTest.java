@@ -42,7 +42,7 @@ class GeneratedVerdictsTest {
         run(seed, tiflash, Stream.of(incidents.split(" ", -1)).map(Incident::valueOf).toList());
     }
 
-    @Tag("release")
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"REELECTION", "ONE_STORE_STALLS", "TWO_STORES_STALL"})
     void noVerdictIsFalseAfterASlowIncident(Incident incident) throws IOException {
@@ -75,7 +75,7 @@ class GeneratedVerdictsTest {
         }
     }
 
-    @Tag("release")
+    @Tag("long")
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

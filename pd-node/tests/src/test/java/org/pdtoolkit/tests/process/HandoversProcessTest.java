@@ -25,7 +25,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.TsoRequest;
 
 /** Runs every planned handover on real members, through each API that can ask for it. */
-@Tag("release")
+@Tag("long")
 class HandoversProcessTest {
     private static final String V1 = "/pd/api/v1";
 

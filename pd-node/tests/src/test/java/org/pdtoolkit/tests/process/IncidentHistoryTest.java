@@ -29,7 +29,7 @@ import org.pdtoolkit.wire.pdpb.StoreHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.StoreStats;
 
 /** Plays a night with sick stores and a dead PD leader, whose data directory is then destroyed. */
-@Tag("release")
+@Tag("long")
 class IncidentHistoryTest {
     private static final long CAPACITY = 1L << 40;
 

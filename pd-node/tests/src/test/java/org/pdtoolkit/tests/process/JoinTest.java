@@ -25,7 +25,7 @@ import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberRemoveRequest;
 
 /** Tests each case of PD's {@code --join} with real processes. */
-@Tag("release")
+@Tag("long")
 class JoinTest {
     private static final int REMOVED = 11;
 

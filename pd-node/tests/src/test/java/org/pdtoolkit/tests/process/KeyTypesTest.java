@@ -32,7 +32,7 @@ import org.pdtoolkit.tests.support.Ports;
  * Runs a cluster with one member for each type of key, and calls it with each type. It does so on
  * each provider, with the Java of the tests and with the one in {@code OTHER_JAVA_HOME}.
  */
-@Tag("release")
+@Tag("long")
 class KeyTypesTest {
     private static final Path SCRIPTS = Path.of("../../scripts").toAbsolutePath().normalize();
 

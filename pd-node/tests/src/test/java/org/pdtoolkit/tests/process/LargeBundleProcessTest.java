@@ -19,7 +19,7 @@ import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.JsonTree;
 
 /** Collects a bundle of a cluster whose region list is large for pdctl's heap. */
-@Tag("release")
+@Tag("long")
 class LargeBundleProcessTest {
     private static final int REGIONS = 12_000;
 

@@ -17,7 +17,7 @@ import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.TestHttp;
 
 /** Tests local TSO under load, with real processes in three datacentres. */
-@Tag("release")
+@Tag("long")
 class LocalTsoProcessTest {
     private static final List<String> DATACENTRES = List.of("dc-1", "dc-2", "dc-3");
 

@@ -21,7 +21,7 @@ import org.pdtoolkit.tests.support.Ports;
  * Tests members whose machine becomes unreachable without closing its connections, and then
  * returns.
  */
-@Tag("release")
+@Tag("long")
 class LostPeerTest {
     private static final Duration NOTICED = Duration.ofSeconds(5);
     private static final Duration USED_AGAIN = Duration.ofSeconds(2);

@@ -224,7 +224,7 @@ class LostStoresTest {
      * must be able to start it again.
      */
     @Test
-    @Tag("release")
+    @Tag("long")
     void recoveryCanBeRepeatedAfterThePdLeaderIsKilled() throws IOException {
         start(3, 4, 10);
         String lost = ids(1, 2);

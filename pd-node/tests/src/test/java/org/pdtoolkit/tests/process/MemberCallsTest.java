@@ -59,7 +59,7 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
  * The table of the callers of a member's client port, and the conditions under which they must
  * reach it, with real processes and TLS. Each condition is that of one member, which then leads.
  */
-@Tag("release")
+@Tag("long")
 class MemberCallsTest {
     private static final String API = "/pd/api/v1/";
     private static final int STRANGER = 3;

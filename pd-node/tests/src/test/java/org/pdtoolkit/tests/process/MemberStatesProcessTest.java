@@ -42,7 +42,7 @@ import org.pdtoolkit.wire.etcdserverpb.PutRequest;
  * Runs each kind of client through each {@link MemberState}, under mutual TLS, with local TSO and a
  * watchdog.
  */
-@Tag("release")
+@Tag("long")
 class MemberStatesProcessTest {
     private static final Duration WATCHDOG = Duration.ofSeconds(8);
 

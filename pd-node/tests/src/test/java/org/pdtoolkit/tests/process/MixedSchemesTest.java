@@ -47,7 +47,7 @@ import org.pdtoolkit.wire.pdpb.RequestHeader;
  * Tests that members, a proxy and pdctl reach members whose first client URL refuses plaintext.
  * Loopback is exempt from that refusal, so the members listen on another address of this machine.
  */
-@Tag("release")
+@Tag("long")
 class MixedSchemesTest {
     @TempDir Path directory;
 

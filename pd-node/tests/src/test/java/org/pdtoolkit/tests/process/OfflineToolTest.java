@@ -27,7 +27,7 @@ import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tools.storage.StorageCommand;
 
 /** Runs {@code pd-node storage} as a process on the data directories of real nodes. */
-@Tag("release")
+@Tag("long")
 class OfflineToolTest {
     private static final int IN_USE = 4;
 

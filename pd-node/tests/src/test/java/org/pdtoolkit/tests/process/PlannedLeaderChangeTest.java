@@ -28,7 +28,7 @@ import org.pdtoolkit.tests.support.Await;
 /** Changes the leader of real members under HTTP requests, and reads what pdctl says about it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("release")
+@Tag("long")
 class PlannedLeaderChangeTest {
     private static final List<String> NAMES = List.of("pd1", "pd2", "pd3");
     private static final String V1 = "/pd/api/v1";

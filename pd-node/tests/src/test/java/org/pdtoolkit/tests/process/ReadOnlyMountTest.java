@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.tests.support.Await;
 
 /** Tests the offline commands on a read-only mount, in a mount namespace of their own. */
-@Tag("release")
+@Tag("long")
 class ReadOnlyMountTest {
     @TempDir private Path directory;
 

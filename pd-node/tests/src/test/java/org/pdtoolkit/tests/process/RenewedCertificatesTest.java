@@ -42,7 +42,7 @@ import org.pdtoolkit.wire.etcdserverpb.PutRequest;
  * Rotates a cluster to a new CA under continuous writes, in the documented order: trust both CAs,
  * replace the certificates, remove the old CA.
  */
-@Tag("release")
+@Tag("long")
 class RenewedCertificatesTest {
     private static final long PAUSE_NANOS = 40_000_000;
 

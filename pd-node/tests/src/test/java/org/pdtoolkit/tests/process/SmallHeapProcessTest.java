@@ -22,7 +22,7 @@ import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
  * Regions that fill half of the heap come back from a full sync and from a restart, on real members
  * with both backends. {@code SmallHeapTest} has more seeds, and only the members' region code.
  */
-@Tag("release")
+@Tag("long")
 class SmallHeapProcessTest {
     private static final int HEAP_MIB = 192;
 

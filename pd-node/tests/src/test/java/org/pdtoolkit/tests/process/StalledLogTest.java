@@ -18,7 +18,7 @@ import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tests.support.TestHttp;
 
 /** Runs a node whose log is a pipe that is never read. */
-@Tag("release")
+@Tag("long")
 class StalledLogTest {
     private static final Pattern BLOCKED = Pattern.compile("\"blocked_ms\": \\d{3,}");
     private static final Pattern METRIC = Pattern.compile("\npd_log_blocked_seconds [0.]*[1-9]");

@@ -17,7 +17,7 @@ import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.Member;
 
 /** Bootstraps and restarts clusters with sizes other than three. */
-@Tag("release")
+@Tag("long")
 class StaticClusterTest {
 
     @TempDir Path directory;

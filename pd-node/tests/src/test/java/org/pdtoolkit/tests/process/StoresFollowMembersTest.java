@@ -42,7 +42,7 @@ import org.pdtoolkit.wire.pdpb.TsoRequest;
 import org.pdtoolkit.wire.pdpb.TsoResponse;
 
 /** Replaces the only member under clients that learn no more than an idle TiKV or a TiDB. */
-@Tag("release")
+@Tag("long")
 class StoresFollowMembersTest {
     @TempDir Path directory;
 

@@ -27,7 +27,7 @@ import org.pdtoolkit.tests.support.Ports;
  * Tests a node's systemd notifications, with this class acting as systemd. Also checks the unit
  * file statically with systemd-analyze.
  */
-@Tag("release")
+@Tag("long")
 class SystemdTest {
     private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
     private static final Path UNIT = ROOT.resolve("scripts/systemd/pd-node@.service");

@@ -22,7 +22,7 @@ import org.pdtoolkit.tests.support.Ports;
  * Tests that the client port and the peer port each use TLS only if their URL is https. Configuring
  * a certificate alone does not enable TLS.
  */
-@Tag("release")
+@Tag("long")
 class TlsPerUrlTest {
 
     @TempDir Path directory;

@@ -63,7 +63,7 @@ import org.pdtoolkit.wire.etcdserverpb.StatusResponse;
  * later replaced.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("release")
+@Tag("long")
 class EtcdProxyTest {
     private static final int SECONDS = 60;
     private static final int CALL_SECONDS = 10;

@@ -18,7 +18,7 @@ import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Changes the address behind a member's host name while a gRPC client stays on the proxy. */
-@Tag("release")
+@Tag("long")
 class ProxyNameResolutionTest {
     @TempDir private Path directory;
 

@@ -37,7 +37,7 @@ import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
 /** Tests proxies in front of a TLS-only member that requires client certificates. */
-@Tag("release")
+@Tag("long")
 class SecureProxyTest {
     private static final int SECONDS = 60;
     private static final String UNTRUSTED = "PKIX path";

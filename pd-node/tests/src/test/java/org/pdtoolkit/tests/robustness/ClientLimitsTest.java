@@ -50,7 +50,7 @@ import org.pdtoolkit.wire.etcdserverpb.WatchRequest;
 import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 
 /** Clients that leak or stop reading get errors, and the member and the proxy keep serving. */
-@Tag("release")
+@Tag("long")
 class ClientLimitsTest {
     private static final String WATCH = "etcdserverpb.Watch/Watch";
     private static final ByteString LARGE = ByteString.copyFromUtf8("large");

@@ -125,7 +125,7 @@ class GeneratedRequestsTest {
             throws Exception {
         seed = Long.getLong("seed", defaultSeed);
         String repeat =
-                "repeat with: scripts/test --long process -Dit.test=%s#%s -Dseed=%d (logs: %s)"
+                "repeat with: scripts/test %s#%s -Dseed=%d (logs: %s)"
                         .formatted(getClass().getSimpleName(), test, seed, directory);
         System.out.println(repeat);
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

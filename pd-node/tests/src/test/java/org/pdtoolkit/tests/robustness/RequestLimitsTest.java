@@ -35,7 +35,7 @@ import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.pdpb.QueryRegionRequest;
 
 /** Tests the limits in LIMITS.md on a leader, a follower and a proxy with heaps of 256 MiB. */
-@Tag("release")
+@Tag("long")
 class RequestLimitsTest {
     private static final String RULES = "/pd/api/v1/config/rules";
     private static final String TINY_VALUES = "[" + "{},".repeat(1_500_000) + "{}]";

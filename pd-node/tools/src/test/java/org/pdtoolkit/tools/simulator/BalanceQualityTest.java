@@ -14,7 +14,7 @@ import org.pdtoolkit.tools.simulator.BalanceTrial.Shape;
  * Runs {@link BalanceCases} in virtual time. The columns are the case, the number of stores,
  * whether there are unequal regions and TiFlash stores, and the seed.
  */
-@Tag("release")
+@Tag("long")
 class BalanceQualityTest {
     private static Map<String, Measure> run(
             String name, int stores, boolean unequal, boolean tiflash, long seed) {

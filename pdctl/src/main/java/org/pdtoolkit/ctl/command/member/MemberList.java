@@ -38,7 +38,7 @@ record MemberList(PdClient client, MemberView view) implements TableView {
     @Override
     public Object tree() {
         Members list = Members.parse(view.body());
-        MemberConditions known = view.conditions().get();
+        MemberConditions known = MemberConditions.read(client);
         List<Members.Member> members = new ArrayList<>(list.members());
         members.sort(Comparator.comparing(Members.Member::name));
         List<Object> records = new ArrayList<>();

@@ -27,7 +27,7 @@ import org.pdtoolkit.storage.StorageProvider;
 import org.pdtoolkit.storage.tck.plain.PlainStorageProvider;
 
 /** Tests that killing real processes finds acknowledged writes that a backend has only buffered. */
-@Tag("release")
+@Tag("long")
 class KillRulesTest {
     @TempDir Path temporary;
 

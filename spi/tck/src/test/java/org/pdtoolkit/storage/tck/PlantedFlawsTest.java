@@ -34,7 +34,7 @@ import org.pdtoolkit.storage.tck.plain.PlainStorageProvider;
  * Tests the storage compatibility kit itself. Injects a bug that breaks one rule of the storage
  * contract, and checks that the kit's test for that rule fails.
  */
-@Tag("release")
+@Tag("long")
 class PlantedFlawsTest {
     @TempDir Path temporary;
 

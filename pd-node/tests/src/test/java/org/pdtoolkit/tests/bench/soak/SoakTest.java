@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Elections;
 
 /** Runs two minutes of {@code scripts/bench/soak}, with elections that a busy machine allows. */
-@Tag("release")
+@Tag("long")
 class SoakTest {
     @Test
     void twoMinutesOfLoadAndFaultsViolateNothing(

@@ -42,7 +42,7 @@ class WrongClocksTest {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void norDoTheyOverManyKills() throws IOException {
         run(KILLS, TRANSFERS);
     }

@@ -77,7 +77,7 @@ class CrashPointTest {
     }
 
     @Test
-    @Tag("release")
+    @Tag("long")
     void nothingIsLostAtAnyCrashPoint() throws IOException {
         crashAtEach(List.of(CrashPoint.values()));
     }
