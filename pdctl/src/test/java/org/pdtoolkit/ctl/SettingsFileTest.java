@@ -154,6 +154,18 @@ class SettingsFileTest {
         assertEquals(List.of(), writes());
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 40", "500000, 8"})
+    void refusesAliasesThatExpandPastTheHeap(int length, int levels) throws IOException {
+        StringBuilder file = new StringBuilder("a0: &a0 " + "x".repeat(length) + "\n");
+        for (int level = 1; level <= levels; level++) {
+            String items = ("*a" + (level - 1) + ", ").repeat(10);
+            file.append("a%d: &a%d [%s]\n".formatted(level, level, items));
+        }
+        file.append("schedule: {schedulers: *a" + levels + "}\n");
+        reportsAMistakeWithItsLineAndChangesNothing(file.toString(), 2, "more than 16 MiB");
+    }
+
     @Test
     void exportHasNoStateSecretsOrRulesOfOtherPrograms() {
         Cli cli = export("raw");

@@ -25,6 +25,9 @@ public final class ConfigFile {
     /** The maximum file size, which prevents loading an unrelated large file into memory. */
     public static final long FILE_BYTES_MAX = 1 << 20;
 
+    /** The limit on what aliases and the names of sections repeat. */
+    static final long EXPANDED_CHARS_MAX = 8 * FILE_BYTES_MAX;
+
     /** The maximum nesting depth of a setting's value. */
     private static final int VALUE_DEPTH_MAX = 4;
 
@@ -88,7 +91,7 @@ public final class ConfigFile {
                             + FileAccess.explain(e).orElse(e.toString()));
         }
         Map<String, JsonNode> values = new LinkedHashMap<>();
-        flatten(file, "", root, values);
+        flatten(file, "", root, values, 0);
         return new Content(values, yaml);
     }
 
@@ -118,20 +121,29 @@ public final class ConfigFile {
                         .isPresent();
     }
 
-    private static void flatten(
-            Path file, String prefix, JsonNode node, Map<String, JsonNode> values)
+    /** Adds the values under their dotted keys, and returns the length of all keys so far. */
+    private static long flatten(
+            Path file, String prefix, JsonNode node, Map<String, JsonNode> values, long before)
             throws ConfigValueException {
+        long characters = before;
         for (Map.Entry<String, JsonNode> field : node.properties()) {
             String key = prefix.isEmpty() ? field.getKey() : prefix + "." + field.getKey();
             JsonNode value = field.getValue();
+            characters += key.length();
+            if (characters > EXPANDED_CHARS_MAX) {
+                throw new ConfigValueException(
+                        "configuration file %s has more than 8 MiB of keys; shorten its section names"
+                                .formatted(file));
+            }
             if (value.isObject()) {
-                flatten(file, key, value, values);
+                characters = flatten(file, key, value, values, characters);
             } else if (!values.computeIfAbsent(key, first -> value).equals(value)) {
                 throw new ConfigValueException(
                         "configuration file %s sets %s twice, to different values; remove one"
                                 .formatted(file, key));
             }
         }
+        return characters;
     }
 
     /** Returns a value as Long, BigDecimal, Boolean, String, List, Map or null. */

@@ -31,13 +31,14 @@ import org.yaml.snakeyaml.resolver.Resolver;
  */
 final class YamlTree {
     /** The limits on the expansion of aliases, which can be cyclic or grow exponentially. */
-    private static final int NODES_MAX = 100_000;
+    private static final int NODES_MAX = 200_000;
 
     private static final int DEPTH_MAX = 50;
 
     private final YAMLMapper mapper = new YAMLMapper();
     private final Resolver resolver = new Resolver();
     private int nodes;
+    private long characters;
 
     private YamlTree() {}
 
@@ -102,6 +103,7 @@ final class YamlTree {
             if (!(pair.getKeyNode() instanceof ScalarNode key)) {
                 throw invalid(pair.getKeyNode().getStartMark(), "expected a name as the key");
             }
+            count(key, depth);
             if (key.getTag().equals(Tag.MERGE)) {
                 merged.addAll(given instanceof SequenceNode all ? all.getValue() : List.of(given));
                 continue;
@@ -137,6 +139,10 @@ final class YamlTree {
     private void count(Node node, int depth) throws JsonParseException {
         if (++nodes > NODES_MAX || depth > DEPTH_MAX) {
             throw invalid(node.getStartMark(), "too many values, or an alias that contains itself");
+        }
+        characters += node instanceof ScalarNode scalar ? scalar.getValue().length() : 0;
+        if (characters > ConfigFile.EXPANDED_CHARS_MAX) {
+            throw invalid(node.getStartMark(), "its aliases stand for more than 8 MiB of text");
         }
     }
 

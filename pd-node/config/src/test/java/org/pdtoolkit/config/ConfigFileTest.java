@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,6 +155,26 @@ class ConfigFileTest {
         assertEquals(1, problems.size(), problems::toString);
         assertTrue(problems.get(0).contains(expected), problems::toString);
         assertTrue(problems.get(0).contains(name), problems::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    e.yml  | a: &a LONG;name: [ITEMS]   | 500000 | 40000 | *a,
+                    e.yml  | a: &a [LONG];name: [ITEMS] | 500000 | 50    | *a,
+                    e.yml  | a: &a {? LONG : 1};ITEMS   | 500000 | 50    | k%d: *a;
+                    e.yml  | a: &a LONG;name: [ITEMS]   | 500000 | 40000 | {*a : 1},
+                    e.yml  | ? LONG;:;ITEMS             | 500000 | 40000 | '  k%d: 1;'
+                    p.toml | [LONG];ITEMS               | 50000  | 90000 | k%d=1;
+                    """)
+    void aSmallFileThatExpandsPastTheHeapIsRefused(
+            String name, String form, int length, int count, String item) throws IOException {
+        String items =
+                IntStream.range(0, count).mapToObj(item::formatted).collect(Collectors.joining());
+        String content = form.replace("LONG", "x".repeat(length)).replace("ITEMS", items);
+        aFileThatCannotBeReadWholeIsRefused(name, content, "more than 8 MiB");
     }
 
     @ParameterizedTest

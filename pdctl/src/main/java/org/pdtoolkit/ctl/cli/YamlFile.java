@@ -36,6 +36,12 @@ public final class YamlFile {
     public static final String STANDARD_INPUT = "-";
 
     private static final int DEPTH_MAX = 32;
+
+    /** The limit on what aliases repeat. A value counts its characters and {@link #VALUE_SIZE}. */
+    private static final long REPEATED_MAX = 16 << 20;
+
+    private static final int VALUE_SIZE = 16;
+
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
 
     private static final Pattern FENCE = Pattern.compile("(?m)^```\\w*$");
@@ -43,7 +49,14 @@ public final class YamlFile {
 
     private final String name;
     private final Iterator<Event> events;
-    private final Map<String, Value> anchors = new HashMap<>();
+    private final Map<String, Anchor> anchors = new HashMap<>();
+
+    private record Anchor(Object content, long size) {}
+
+    /** The size of the values read so far, and the part of it that aliases stand for. */
+    private long size;
+
+    private long repeated;
 
     /** Shares equal strings, which are most of a file with many rules. */
     private final Map<String, String> strings = new HashMap<>();
@@ -123,20 +136,31 @@ public final class YamlFile {
             if (!anchors.containsKey(anchor)) {
                 throw error(line, "unknown alias *" + anchor, "define &" + anchor + " above");
             }
-            return new Value(anchors.get(anchor).content(), line);
+            Anchor target = anchors.get(anchor);
+            size += target.size();
+            repeated += target.size();
+            if (repeated > REPEATED_MAX) {
+                throw error(
+                        line,
+                        "the aliases stand for more than 16 MiB of text",
+                        "split the file, or nest fewer aliases");
+            }
+            return new Value(target.content(), line);
         }
+        long before = size;
+        size += VALUE_SIZE;
         Object content;
         if (event instanceof ScalarEvent scalar) {
+            size += scalar.getValue().length();
             boolean absent = scalar.isPlain() && NULLS.contains(scalar.getValue());
             content = absent ? null : strings.computeIfAbsent(scalar.getValue(), text -> text);
         } else {
             content = event.is(Event.ID.MappingStart) ? fields(depth + 1) : items(depth + 1);
         }
-        Value value = new Value(content, line);
         if (anchor != null) {
-            anchors.put(anchor, value);
+            anchors.put(anchor, new Anchor(content, size - before));
         }
-        return value;
+        return new Value(content, line);
     }
 
     private List<Value> items(int depth) {
