@@ -39,7 +39,7 @@ require_new_bash() {
 # to resolve its path.
 find_java() {
     local real='' packaged=$root/runtime/bin/java
-    local missing="$1: java not found; install Java 17 or newer, or set JAVA_HOME"
+    local missing="$1: java not found; install Java 25 or newer, or set JAVA_HOME"
     java_major=0
     if [[ -r ${2:-}.for ]]; then
         read -r real _ <"$2.for" || true
@@ -59,11 +59,11 @@ find_java() {
         describe_java "$real"
     fi
     # An unusable JAVA_HOME, which is often meant for another program, does not displace the runtime.
-    if [[ -x $packaged ]] && ((java_major < 17)); then
+    if [[ -x $packaged ]] && ((java_major < 25)); then
         java=$packaged
         describe_java "$packaged"
     fi
-    ((java_major >= 17)) || fail 2 "$1: $java is Java $java_major; Java 17 or newer is needed"
+    ((java_major >= 25)) || fail 2 "$1: $java is Java $java_major; Java 25 or newer is needed"
 }
 
 # Sets java_major and java_build for $java: describe_java LIKELY_REAL_PATH.
@@ -84,7 +84,7 @@ describe_java() {
         # Java 8 in jre/bin and the wrappers of version managers have no such file beside them.
         version=$("$java" -version 2>&1 </dev/null) || true
     fi
-    java_major=17
+    java_major=25
     [[ ! $version =~ $number ]] || java_major=${BASH_REMATCH[3]}
     # The packaged runtime moves with the programs, and their archives stay valid.
     java_build=${java_build#"$root/"}
@@ -158,32 +158,12 @@ find_heap_size() {
     [[ ${BASH_REMATCH[2]} == [mM] ]] || heap_mib=$((heap_mib * 1024))
 }
 
-# Sets memory_limit to the bytes that this process's cgroup v2 may use, if the machine has more:
-# find_memory_limit ROOT. Older JVMs miss that limit since Linux 6.12, which omits it from /proc/cgroups.
-find_memory_limit() {
-    local system=${1%/} line group='' bytes kib
-    memory_limit=''
-    [[ -r $system/proc/self/cgroup ]] && read -r _ kib _ 2>/dev/null <"$system/proc/meminfo" || return 0
-    while IFS= read -r line; do
-        [[ $line != 0::/* ]] || group=${line#0::}
-    done <"$system/proc/self/cgroup"
-    while [[ -n $group ]]; do
-        if read -r bytes 2>/dev/null <"$system/sys/fs/cgroup$group/memory.max" &&
-            [[ $bytes =~ ^[1-9][0-9]{0,17}$ ]] && ((bytes < ${memory_limit:-kib * 1024})); then
-            memory_limit=$bytes
-        fi
-        [[ $group != / ]] || break
-        group=${group%/*}
-        group=${group:-/}
-    done
-}
-
 # Sets jvm_flags to the JVM flags of pd-node. PD_NODE_HEAP sets the heap's limit. PD_NODE_JAVA_OPTS
 # replaces the heap and collector flags, and overrides the others.
 # Five times higher compile thresholds halve the CPU cost of startup. The network libraries are
 # still compiled early, because a timestamp costs ten times as much until they are.
 find_node_flags() {
-    local dist=$1 path pages='' heap_mib memory_limit log_flags chosen
+    local dist=$1 path pages='' heap_mib log_flags chosen
     find_heap_size
     # Followers wait 0.7 seconds for a silent leader. With a million regions, a full collection of
     # the parallel collector takes longer than that. G1 needs no full collection and keeps its
@@ -195,10 +175,6 @@ find_node_flags() {
         defaults+=" -Xms$((heap_mib < 256 ? heap_mib : 256))m"
     else
         defaults+=' -Xms256m -XX:MaxRAMPercentage=50 -XX:+UseCompressedOops'
-        find_memory_limit /
-        if [[ -n $memory_limit && ${JAVA_TOOL_OPTIONS:-}${JDK_JAVA_OPTIONS:-} != *MaxRAM=* ]] && ((java_major < 25)); then
-            defaults+=" -XX:MaxRAM=$memory_limit"
-        fi
     fi
     defaults+=' -XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=17 -XX:G1ExpandByPercentOfAvailable=1'
     # Collect after a minute without a collection. Otherwise the garbage of an idle member slowly fills
@@ -219,20 +195,12 @@ find_node_flags() {
     for path in 'io.grpc.*' 'io.netty.*' 'com.google.protobuf.Coded*'; do
         jvm_flags+=("-XX:CompileCommand=CompileThresholdScaling,$path::*,0.1")
     done
-    jvm_flags+=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData)
-    # Map the class-data archive at a random address. That is the default of current JVMs, and is set
-    # so that it does not depend on the update of Java 17.
-    jvm_flags+=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=1)
+    jvm_flags+=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions)
     # By default Netty tracks one buffer in 128 for leaks, which costs two stack traces each.
     jvm_flags+=(-Dio.netty.leakDetection.level=disabled)
     # Netty's flight recorder events cannot be archived, and slow down the start.
     jvm_flags+=(-Dio.netty.jfr.enabled=false)
-    # The AOT cache of newer JVMs also holds method profiles, so hot methods are compiled at once.
-    if ((java_major >= 24)); then
-        add_common_flags "$dist/pd-node.jsa" AOTCache
-    else
-        add_common_flags "$dist/pd-node.jsa"
-    fi
+    add_common_flags "$dist/pd-node.jsa"
     yield_to_inherited_options
     # The JVM takes the last value of a flag. The node's text formats depend on the encoding.
     IFS=$' \t\r\n' read -r -d '' -a chosen \
@@ -280,42 +248,31 @@ find_ctl_flags() {
     local inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
     [[ $inherited =~ -Xm[sn]|-XX:(Initial|Min|SoftMax)HeapSize= ]] || jvm_flags+=(-Xmx256m)
     [[ $inherited =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC ]] || jvm_flags+=(-XX:+UseG1GC)
-    # The AOT cache of newer JVMs also holds linked classes. Linking takes as long as loading.
-    if ((java_major >= 24)); then
-        add_common_flags "$1/pdctl.jsa" AOTCache
-    else
-        add_common_flags "$1/pdctl.jsa"
-    fi
+    add_common_flags "$1/pdctl.jsa"
     # Scripts parse pdctl's output, so an inherited JVM log stays off.
     jvm_flags+=("${log_flags[@]}")
 }
 
 # Adds the flags that both programs use to jvm_flags, and sets log_flags to those of the JVM's log:
-# add_common_flags ARCHIVE [ARCHIVE_FLAG].
+# add_common_flags ARCHIVE.
 add_common_flags() {
-    local archive=$1 flag=${2:-SharedArchiveFile} made_for=''
+    local archive=$1 made_for=''
     # The locale determines how the JVM decodes arguments and file names, and the language of
     # operating system error messages.
     if [[ $OSTYPE == darwin* ]]; then export LC_ALL=en_US.UTF-8; else export LC_ALL=C.UTF-8; fi 2>/dev/null
     unset LANGUAGE
     # Keep warnings about a mismatched archive off standard output.
-    log_flags=(-Xlog:disable '-Xlog:all=error,cds*=off:stderr')
+    log_flags=(-Xlog:disable '-Xlog:all=error,cds*=off,aot*=off:stderr')
     # Pass the archive only if it was created for this JVM and these jars. A JVM that rejects an
     # archive may skip its default archive too, and then starts more slowly.
     if [[ -r $archive && -r $archive.for ]]; then
         IFS= read -r made_for <"$archive.for" || true
         if [[ $made_for == "$java_build $class_path" ]] && jars_unchanged "$archive"; then
-            jvm_flags+=("-XX:$flag=$archive")
+            jvm_flags+=("-XX:AOTCache=$archive")
         fi
     fi
-    # Netty and JLine call native code. Newer JVMs print a warning unless that is enabled.
-    if ((java_major >= 22)); then
-        jvm_flags+=(--enable-native-access=ALL-UNNAMED)
-    fi
-    if ((java_major >= 24)); then
-        log_flags+=('-Xlog:aot*=off:stderr')
-        jvm_flags+=(--sun-misc-unsafe-memory-access=allow)
-    fi
+    # Netty and JLine call native code. The JVM prints a warning unless that is enabled.
+    jvm_flags+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 }
 
 # Sends a GET request on loopback and sets status to the HTTP status, or to 000 if there is no

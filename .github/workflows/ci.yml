@@ -35,7 +35,7 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: ${{ matrix.command }}
       - if: failure()
         uses: actions/upload-artifact@v4
@@ -59,7 +59,7 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       # Installing packages and creating namespaces need root.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" bash .ci/run ${{ matrix.part }}
       - if: failure()

@@ -27,7 +27,7 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       # Installing packages and creating namespaces need root.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" bash .ci/install
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" scripts/test --release ${{ matrix.parts }}

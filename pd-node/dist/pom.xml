@@ -21,9 +21,9 @@
     <dist.generated>${project.build.directory}/generated</dist.generated>
     <dist.name>pd-toolkit-${project.version}</dist.name>
     <dist.architecture>all</dist.architecture>
-    <dist.depends>default-jre-headless (>= 2:1.17) | java17-runtime-headless</dist.depends>
+    <dist.depends>default-jre-headless (>= 2:1.25) | java25-runtime-headless | openjdk-25-jre-headless | temurin-25-jre | temurin-25-jdk</dist.depends>
     <dist.rpm.architecture>noarch</dist.rpm.architecture>
-    <dist.rpm.requires>(java-17-headless or java-21-headless or java-25-headless)</dist.rpm.requires>
+    <dist.rpm.requires>java-25-headless</dist.rpm.requires>
   </properties>
 
   <dependencies>

@@ -127,14 +127,10 @@ class BundleArchiveTest {
         Map<String, byte[]> files = new LinkedHashMap<>();
         files.put("__MACOSX/._manifest.json", new byte[1]);
         files.put(prefix + "cluster/", new byte[0]);
-        unzip().forEach(
-                        (name, content) ->
-                                files.put(
-                                        prefix
-                                                + (prefix.endsWith("\\")
-                                                        ? name.replace('/', '\\')
-                                                        : name),
-                                        content));
+        unzip().forEach((name, content) ->
+                files.put(
+                        prefix + (prefix.endsWith("\\") ? name.replace('/', '\\') : name),
+                        content));
         files.compute(
                 prefix + MANIFEST,
                 (name, json) ->
@@ -180,14 +176,14 @@ class BundleArchiveTest {
     @CsvSource(
             delimiter = '|',
             textBlock =
-                    """
-    manifest.json               | "version": 1       | "version": 2 | has format version 2
-    manifest.json               | pdctl-debug-bundle | extension    | is not a debug bundle
-    manifest.json               | 2023-11-14         | yesterday    | manifest.json is invalid
-    manifest.json               | "requests": [      | "requests":  | manifest.json is invalid
-    cluster/regions/00001.jsonl | {"id":2,"start_key | start_key    | one region per line
-    cluster/regions/00001.jsonl | "end_key"          | "end"        | no valid end_key
-    """)
+"""
+manifest.json               | "version": 1       | "version": 2 | has format version 2
+manifest.json               | pdctl-debug-bundle | extension    | is not a debug bundle
+manifest.json               | 2023-11-14         | yesterday    | manifest.json is invalid
+manifest.json               | "requests": [      | "requests":  | manifest.json is invalid
+cluster/regions/00001.jsonl | {"id":2,"start_key | start_key    | one region per line
+cluster/regions/00001.jsonl | "end_key"          | "end"        | no valid end_key
+""")
     void rejectsInvalidContent(String file, String from, String to, String message)
             throws IOException {
         Map<String, byte[]> files = unzip();

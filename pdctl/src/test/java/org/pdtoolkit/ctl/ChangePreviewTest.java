@@ -36,7 +36,8 @@ class ChangePreviewTest {
         String replication =
                 """
                 {"max-replicas":3,"location-labels":"zone","isolation-level":"zone",
-                 "enable-placement-rules":"true"}""";
+                 "enable-placement-rules":"true"}\
+                """;
         pd.on(API + "stores?state=0&state=1&state=2", 200, stores)
                 .on(API + "config", 200, "{\"replication\":" + replication + "}")
                 .on(API + "config/replicate", 200, replication)
@@ -46,7 +47,8 @@ class ChangePreviewTest {
                         200,
                         """
                         [{"group_id":"pd","rules":[{"id":"default","role":"voter","count":3,
-                          "location_labels":["zone"],"isolation_level":"zone"}]}]""")
+                          "location_labels":["zone"],"isolation_level":"zone"}]}]\
+                        """)
                 .on(API + "stores/limit", 200, "{}")
                 .on(API + "schedulers", 200, "[]")
                 .on(API + "checker/rule", 200, "{\"paused\":false}")
@@ -57,7 +59,8 @@ class ChangePreviewTest {
                         """
                         {"regions":[{"id":9,"approximate_size":1024,"leader":{"id":12,"store_id":2},
                           "peers":[{"id":12,"store_id":2},{"id":13,"store_id":3},
-                                   {"id":14,"store_id":4}]}]}""")
+                                   {"id":14,"store_id":4}]}]}\
+                        """)
                 .on("POST /pd/api/v1/config", 200, "\"done\"");
         for (int id = 1; id <= 4; id++) {
             pd.on(API + "store/" + id, 200, store(id));
@@ -70,7 +73,8 @@ class ChangePreviewTest {
                 """
                 {"store":{"id":%d,"state_name":"Up","labels":[{"key":"zone","value":"z%d"}]},
                  "status":{"capacity":"100GiB","available":"90GiB","used_size":"%dGiB",
-                           "region_count":%3$d,"region_size":%d}}""",
+                           "region_count":%3$d,"region_size":%d}}\
+                """,
                 id,
                 id == 4 ? 1 : id,
                 id == 1 ? 0 : 1,

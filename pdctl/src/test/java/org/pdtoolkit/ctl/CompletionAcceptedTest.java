@@ -85,7 +85,7 @@ class CompletionAcceptedTest {
                         words.toArray(String[]::new));
         // Only a complaint about the word counts. A command may also need a flag, or a real file.
         if (cli.exit() != ExitCode.USAGE.number()
-                || !cli.err().contains(line.get(line.size() - 1))
+                || !cli.err().contains(line.getLast())
                 || MISSING_SAMPLE.matcher(cli.err()).find()) {
             return "";
         }

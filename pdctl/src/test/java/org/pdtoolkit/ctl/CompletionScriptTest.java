@@ -102,10 +102,10 @@ class CompletionScriptTest {
         Files.writeString(directory.resolve("completion"), Cli.run("completion", "bash").out());
         String body =
                 """
-    cd "$1"; source completion; PATH=$1:$PATH
-    COMP_WORDS=(pdctl config placement-rules show --id ''); COMP_CWORD=5; _pdctl
-    eval "printf '%s\\\\n' ${COMPREPLY[*]}"
-    """;
+                cd "$1"; source completion; PATH=$1:$PATH
+                COMP_WORDS=(pdctl config placement-rules show --id ''); COMP_CWORD=5; _pdctl
+                eval "printf '%s\\\\n' ${COMPREPLY[*]}"
+                """;
 
         assertEquals(names.strip(), run("bash", "-uc", body, "bash", directory.toString()));
         assertFalse(Files.exists(directory.resolve("ran")));

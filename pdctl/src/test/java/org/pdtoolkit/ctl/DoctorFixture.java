@@ -109,15 +109,14 @@ abstract class DoctorFixture {
     }
 
     void serve() {
-        responses.forEach(
-                (path, response) -> {
-                    boolean error = response.matches("\\d{3} .*");
-                    String body = (error ? response.substring(4) : response).replace('\'', '"');
-                    pd.on(
-                            "GET " + (path.startsWith("/") ? "" : "/pd/api/v1/") + path,
-                            error ? Integer.parseInt(response.substring(0, 3)) : 200,
-                            body);
-                });
+        responses.forEach((path, response) -> {
+            boolean error = response.matches("\\d{3} .*");
+            String body = (error ? response.substring(4) : response).replace('\'', '"');
+            pd.on(
+                    "GET " + (path.startsWith("/") ? "" : "/pd/api/v1/") + path,
+                    error ? Integer.parseInt(response.substring(0, 3)) : 200,
+                    body);
+        });
         responses.clear();
     }
 

@@ -32,13 +32,13 @@ class DoctorSelectionTest extends DoctorFixture {
             delimiter = '|',
             textBlock =
                     """
-            --check quorum,regions --strict            | 0 | quorum ok, regions ok
-            --check quorum --check space               | 0 | quorum ok, space warning
-            --check space --strict                     | 9 | space warning
-            --check quorum,space --skip space --strict | 0 | quorum ok
-            --check stores                             | 9 | stores failed
-            --check sites --strict                     | 0 | sites ok
-            """)
+                    --check quorum,regions --strict            | 0 | quorum ok, regions ok
+                    --check quorum --check space               | 0 | quorum ok, space warning
+                    --check space --strict                     | 9 | space warning
+                    --check quorum,space --skip space --strict | 0 | quorum ok
+                    --check stores                             | 9 | stores failed
+                    --check sites --strict                     | 0 | sites ok
+                    """)
     void onlyTheSelectedChecksDecide(String flags, int exit, String expected) {
         stores("Up", "Up", "Up 10GiB", "Disconnected");
 
@@ -85,11 +85,11 @@ class DoctorSelectionTest extends DoctorFixture {
             quoteCharacter = '"',
             textBlock =
                     """
-            --check qourum           | did you mean 'quorum'?
-            --skip disk,xyz          | unknown check 'xyz' in --skip
-            --check gc,              | the checks are histories, ports
-            --check gc --skip gc     | leaves no check
-            """)
+                    --check qourum           | did you mean 'quorum'?
+                    --skip disk,xyz          | unknown check 'xyz' in --skip
+                    --check gc,              | the checks are histories, ports
+                    --check gc --skip gc     | leaves no check
+                    """)
     void aWrongSelectionIsAUsageError(String flags, String message) {
         Cli cli = doctor(flags.split(" ", -1));
 

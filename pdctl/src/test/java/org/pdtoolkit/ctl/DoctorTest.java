@@ -137,40 +137,40 @@ class DoctorTest extends DoctorFixture {
     @CsvSource(
             delimiter = '|',
             textBlock =
-                    """
-            none             |                                 | 4 of 4 stores are up
-            no stores        |                                 | no store has joined yet
-            two slow fsyncs  |                                 | fsync p99 is 8 ms
-            peer being moved |                                 | no region has a missing
-            slow disk        | disk warning                    | fsync p99 is 256 ms
-            blocked disk     | disk failed                     | above the largest
-            plaintext        | certificates warning            | in plaintext
-            full quota       | quota warning                   | uses 90%
-            pauses           | pauses warning                  | over 250 ms
-            swap             | swap warning                    | pd1 (4.0 KiB)
-            small heap       | heap warning                    | PD_NODE_HEAP=1792MiB
-            zone silent      | stores failed, replicas warning | look for a common cause
-            alarm            | alarms failed                   | disarm NOSPACE
-            never started    | quorum warning, members warning | member delete id 3
-            other version    | versions warning                | v8.1.0 and v8.5.0
-            local URL        | urls warning                    | only loopback
-            other URL        | urls warning                    | pd1 advertises http://h:1, but
-            other name       | urls warning                    | pd9 responds at
-            wrong leader     | priorities warning              | member leader transfer pd2
-            one down of 3    | ports failed, quorum warning    | start pd-server pd3 with
-            blocked route    | ports failed                    | pd3 is running, but
-            no majority      | ports failed, quorum failed, stores warning | recover"
-            stale leader     | ports failed, quorum failed     | not a majority
-            store silent     | stores failed, replicas warning | store delete 1
-            last spare gone  | stores failed, replicas warning | add a new one first
-            quorum lost      | stores failed, regions failed, replicas warning | dead stores 1, 2
-            store full       | space failed                    | disk is full on store 1
-            store low        | space warning                   | low-space-ratio (0.8) on store 1
-            drain stalls     | scale-in warning                | store cancel-delete 1
-            peers missing    | replicas warning                | 12 with miss-peer
-            rule broken      | replicas warning                | 7 misplaced
-            ids repeat       | ids failed                      | id 5174 is in use
-            """)
+"""
+none             |                                 | 4 of 4 stores are up
+no stores        |                                 | no store has joined yet
+two slow fsyncs  |                                 | fsync p99 is 8 ms
+peer being moved |                                 | no region has a missing
+slow disk        | disk warning                    | fsync p99 is 256 ms
+blocked disk     | disk failed                     | above the largest
+plaintext        | certificates warning            | in plaintext
+full quota       | quota warning                   | uses 90%
+pauses           | pauses warning                  | over 250 ms
+swap             | swap warning                    | pd1 (4.0 KiB)
+small heap       | heap warning                    | PD_NODE_HEAP=1792MiB
+zone silent      | stores failed, replicas warning | look for a common cause
+alarm            | alarms failed                   | disarm NOSPACE
+never started    | quorum warning, members warning | member delete id 3
+other version    | versions warning                | v8.1.0 and v8.5.0
+local URL        | urls warning                    | only loopback
+other URL        | urls warning                    | pd1 advertises http://h:1, but
+other name       | urls warning                    | pd9 responds at
+wrong leader     | priorities warning              | member leader transfer pd2
+one down of 3    | ports failed, quorum warning    | start pd-server pd3 with
+blocked route    | ports failed                    | pd3 is running, but
+no majority      | ports failed, quorum failed, stores warning | recover"
+stale leader     | ports failed, quorum failed     | not a majority
+store silent     | stores failed, replicas warning | store delete 1
+last spare gone  | stores failed, replicas warning | add a new one first
+quorum lost      | stores failed, regions failed, replicas warning | dead stores 1, 2
+store full       | space failed                    | disk is full on store 1
+store low        | space warning                   | low-space-ratio (0.8) on store 1
+drain stalls     | scale-in warning                | store cancel-delete 1
+peers missing    | replicas warning                | 12 with miss-peer
+rule broken      | replicas warning                | 7 misplaced
+ids repeat       | ids failed                      | id 5174 is in use
+""")
     void findsTheFaultAndNothingElse(String fault, String found, String phrase) {
         injectInMembers(fault);
 
@@ -185,15 +185,15 @@ class DoctorTest extends DoctorFixture {
     @CsvSource(
             delimiter = '|',
             textBlock =
-                    """
-            down-peer    | queued  | 0 | PD is repairing them
-            down-peer    | running | 0 | PD is repairing them
-            down-peer    | waiting | 0 | PD has no repair for 1 of them now
-            down-peer    | blocked | 0 | PD has no repair for 1 of them now
-            down-peer    | unknown | 0 | does not say whether it repairs them
-            pending-peer | none    | 0 | does not replace a peer that lags
-            learner-peer | none    | 3 | not checked: the PD leader has no heartbeat yet of 3
-            """)
+"""
+down-peer    | queued  | 0 | PD is repairing them
+down-peer    | running | 0 | PD is repairing them
+down-peer    | waiting | 0 | PD has no repair for 1 of them now
+down-peer    | blocked | 0 | PD has no repair for 1 of them now
+down-peer    | unknown | 0 | does not say whether it repairs them
+pending-peer | none    | 0 | does not replace a peer that lags
+learner-peer | none    | 3 | not checked: the PD leader has no heartbeat yet of 3
+""")
     void promisesOnlyTheRepairsThatTheServerNames(
             String list, String state, int unreported, String phrase) {
         responses.put("regions/check/" + list, "{'count':1,'regions':[{'id':5}]}");
@@ -307,21 +307,21 @@ class DoctorTest extends DoctorFixture {
             delimiter = '|',
             quoteCharacter = '"',
             textBlock =
-                    """
-            config/schedule | {'max-merge-region-size':0}            | set max-merge-region-size 54
-            config/schedule | {'enable-location-replacement':'false'} | location-replacement true
-            config/schedule | {'enable-tikv-split-region':'false'}   | TiKV cannot split
-            config/schedule | {'scheduler-max-waiting-operator':0}   | waiting-operator 5
-            config/schedule | {'max-store-down-time':'8760h0m0s'}    | down-time 30m
-            schedulers      | []                                     | add balance-hot-region
-            checker/affinity?timestamp=true | {'paused':true}        | temporary affinity-checker
-            config/temporary | [{'name':'schedule.leader-schedule-limit','value':'0',\
-            'expires_ms':1000}] | temporarily 0, until 1970-01-01T00:00:01Z: PD neither balances
-            config/region-label/rules | [{'id':'a','labels':[{'key':'schedule','value':'deny',\
-            'ttl':'48h','start_at':'Mon Mar  2 10:00:00 UTC 2026'}]}] | until 2026-03-04T10:00:00Z
-            config/region-label/rules | [{'id':'a/b','labels':[{'key':'schedule',\
-            'value':'deny'}]}] | DELETE /pd/api/v1/config/region-label/rule/a%2Fb
-            """)
+"""
+config/schedule | {'max-merge-region-size':0}            | set max-merge-region-size 54
+config/schedule | {'enable-location-replacement':'false'} | location-replacement true
+config/schedule | {'enable-tikv-split-region':'false'}   | TiKV cannot split
+config/schedule | {'scheduler-max-waiting-operator':0}   | waiting-operator 5
+config/schedule | {'max-store-down-time':'8760h0m0s'}    | down-time 30m
+schedulers      | []                                     | add balance-hot-region
+checker/affinity?timestamp=true | {'paused':true}        | temporary affinity-checker
+config/temporary | [{'name':'schedule.leader-schedule-limit','value':'0',\
+'expires_ms':1000}] | temporarily 0, until 1970-01-01T00:00:01Z: PD neither balances
+config/region-label/rules | [{'id':'a','labels':[{'key':'schedule','value':'deny',\
+'ttl':'48h','start_at':'Mon Mar  2 10:00:00 UTC 2026'}]}] | until 2026-03-04T10:00:00Z
+config/region-label/rules | [{'id':'a/b','labels':[{'key':'schedule',\
+'value':'deny'}]}] | DELETE /pd/api/v1/config/region-label/rule/a%2Fb
+""")
     void namesWhatBlocksScheduling(String path, String response, String phrase) {
         responses.put(path, response);
         Cli cli = doctor();
@@ -492,16 +492,15 @@ class DoctorTest extends DoctorFixture {
     private static ServerSocket lateServer() throws IOException {
         ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread thread =
-                new Thread(
-                        () -> {
-                            while (!server.isClosed()) {
-                                try (Socket socket = server.accept()) {
-                                    answer(socket);
-                                } catch (IOException e) {
-                                    // The test or the client closed the socket.
-                                }
-                            }
-                        });
+                new Thread(() -> {
+                    while (!server.isClosed()) {
+                        try (Socket socket = server.accept()) {
+                            answer(socket);
+                        } catch (IOException e) {
+                            // The test or the client closed the socket.
+                        }
+                    }
+                });
         thread.setDaemon(true);
         thread.start();
         return server;

@@ -49,23 +49,23 @@ class DryRunTest {
         pd.on(
                 "GET /pd/api/v1/dry-run",
                 200,
-                """
-    {"checked": true, "status": 200, "forecast": null,
-     "warnings": ["too few"], "unchecked": ["luck"],
-     "changes": [{"name": "store 4", "before": {"state": "Up", "zone": "z"},
-                  "after": {"state": "Offline", "zone": "z"}}],
-     "regions": [{"action": "move-peer", "count": 7, "size_mib": 672, "examples": [2, 9]}]}
-    """);
+"""
+{"checked": true, "status": 200, "forecast": null,
+ "warnings": ["too few"], "unchecked": ["luck"],
+ "changes": [{"name": "store 4", "before": {"state": "Up", "zone": "z"},
+              "after": {"state": "Offline", "zone": "z"}}],
+ "regions": [{"action": "move-peer", "count": 7, "size_mib": 672, "examples": [2, 9]}]}
+""");
 
         Cli cli = dryRun("store delete 4");
 
         assertEquals(
                 """
-    would delete store 4: DELETE /pd/api/v1/store/4
-      change store 4: state Up -> Offline
-      move a peer of 7 regions (672 MiB): 2, 9, ...
-      warning: too few
-    """,
+                would delete store 4: DELETE /pd/api/v1/store/4
+                  change store 4: state Up -> Offline
+                  move a peer of 7 regions (672 MiB): 2, 9, ...
+                  warning: too few
+                """,
                 cli.out());
         assertEquals("note: not checked: luck\n", cli.err());
     }

@@ -48,12 +48,11 @@ class FailingCallsTest {
             String line, int exit, Integer status, String call, String says) {
         String[] texts = says.split(" => ", -1);
         String shown = texts[texts.length - 1].replaceFirst("^\\[PD:\\w+:(\\w+)](.*)", "$2 ($1)");
-        BEFORE.forEach(
-                (page, answer) -> {
-                    if (!page.equals(call)) {
-                        pd.on(page, 200, answer);
-                    }
-                });
+        BEFORE.forEach((page, answer) -> {
+            if (!page.equals(call)) {
+                pd.on(page, 200, answer);
+            }
+        });
         if (call != null) {
             pd.on(call, status, texts[0]);
         }

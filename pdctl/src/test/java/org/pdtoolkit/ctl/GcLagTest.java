@@ -232,14 +232,13 @@ class GcLagTest {
                 "Range",
                 call -> {
                     List<Object> pairs = new ArrayList<>();
-                    records.forEach(
-                            (key, value) -> {
-                                if (key.startsWith(call.request().text(1))) {
-                                    String shown = call.request().number(8) == 1 ? "" : value;
-                                    sent.add(shown);
-                                    pairs.addAll(List.of(2, proto(1, key, 5, shown)));
-                                }
-                            });
+                    records.forEach((key, value) -> {
+                        if (key.startsWith(call.request().text(1))) {
+                            String shown = call.request().number(8) == 1 ? "" : value;
+                            sent.add(shown);
+                            pairs.addAll(List.of(2, proto(1, key, 5, shown)));
+                        }
+                    });
                     call.reply(proto(pairs.toArray()));
                 });
         Object service =

@@ -38,36 +38,35 @@ final class GrpcFrames {
 
     /** Accepts one call and sends the frames, each given as type, flags and hex payload. */
     static CompletableFuture<byte[]> answer(ServerSocket server, Object[]... frames) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try (Socket socket = server.accept()) {
-                        DataInputStream in = new DataInputStream(socket.getInputStream());
-                        DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                        assertEquals(PREFACE, new String(in.readNBytes(PREFACE.length())));
-                        byte[] request = null;
-                        while (request == null) {
-                            int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
-                            int type = in.readUnsignedByte();
-                            in.skipNBytes(5);
-                            byte[] body = in.readNBytes(length);
-                            request = type == DATA ? body : null;
-                        }
-                        for (Object[] frame : frames) {
-                            byte[] body = HexFormat.of().parseHex((String) frame[2]);
-                            out.writeByte(0);
-                            out.writeShort(body.length);
-                            out.writeByte((int) frame[0]);
-                            out.writeByte((int) frame[1]);
-                            out.writeInt(1);
-                            out.write(body);
-                        }
-                        out.flush();
-                        in.readAllBytes();
-                        return request;
-                    } catch (IOException e) {
-                        throw new java.io.UncheckedIOException(e);
-                    }
-                });
+        return CompletableFuture.supplyAsync(() -> {
+            try (Socket socket = server.accept()) {
+                DataInputStream in = new DataInputStream(socket.getInputStream());
+                DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+                assertEquals(PREFACE, new String(in.readNBytes(PREFACE.length())));
+                byte[] request = null;
+                while (request == null) {
+                    int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
+                    int type = in.readUnsignedByte();
+                    in.skipNBytes(5);
+                    byte[] body = in.readNBytes(length);
+                    request = type == DATA ? body : null;
+                }
+                for (Object[] frame : frames) {
+                    byte[] body = HexFormat.of().parseHex((String) frame[2]);
+                    out.writeByte(0);
+                    out.writeShort(body.length);
+                    out.writeByte((int) frame[0]);
+                    out.writeByte((int) frame[1]);
+                    out.writeInt(1);
+                    out.write(body);
+                }
+                out.flush();
+                in.readAllBytes();
+                return request;
+            } catch (IOException e) {
+                throw new java.io.UncheckedIOException(e);
+            }
+        });
     }
 
     static ServerSocket server() throws IOException {

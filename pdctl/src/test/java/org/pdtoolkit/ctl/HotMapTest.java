@@ -71,7 +71,8 @@ class HotMapTest {
                         200,
                         """
                         [{"time":"2025-03-01T03:30:00Z","leader":"pd2","previous_leader":"pd1"},
-                         {"time":"2025-03-01T02:00:00Z","leader":"pd1","previous_leader":""}]""");
+                         {"time":"2025-03-01T02:00:00Z","leader":"pd1","previous_leader":""}]\
+                        """);
     }
 
     /** Makes a server respond as pd2. */
@@ -86,7 +87,8 @@ class HotMapTest {
             samples.add(
                     """
                     {"since":%d,"until":%d,"ranges":
-                     [[0,3,0,0,1],[1,1,%d,0,1],[2,9,0,0,1],[3,1,%d,0,1],[4,20,0,%d,1]]}"""
+                     [[0,3,0,0,1],[1,1,%d,0,1],[2,9,0,0,1],[3,1,%d,0,1],[4,20,0,%d,1]]}\
+                    """
                             .formatted(
                                     minute(at),
                                     minute(at + 1),
@@ -95,8 +97,9 @@ class HotMapTest {
                                     HOT));
         }
         return """
-               {"member":"%s","now":%d,"keys":["","%s"],"samples":%s,
-                "periods":[{"since":%d,"until":%d}],"gaps":[]}"""
+        {"member":"%s","now":%d,"keys":["","%s"],"samples":%s,
+         "periods":[{"since":%d,"until":%d}],"gaps":[]}\
+        """
                 .formatted(
                         member,
                         minute(90),
@@ -196,10 +199,11 @@ class HotMapTest {
                 HEAT,
                 200,
                 """
-      {"member":"pd2","now":%d,"keys":["","%s","%s"],"samples":[
-       {"since":%d,"until":%d,"ranges":[[0,3,0,0,1],[1,1,%d,0,1]]},
-       {"since":%5$d,"until":%d,"ranges":[[0,3,0,0,1],[1,1,0,0,1],[2,1,%6$d,0,1]]}],
-       "periods":[{"since":%4$d,"until":%7$d}],"gaps":[]}"""
+                {"member":"pd2","now":%d,"keys":["","%s","%s"],"samples":[
+                 {"since":%d,"until":%d,"ranges":[[0,3,0,0,1],[1,1,%d,0,1]]},
+                 {"since":%5$d,"until":%d,"ranges":[[0,3,0,0,1],[1,1,0,0,1],[2,1,%6$d,0,1]]}],
+                 "periods":[{"since":%4$d,"until":%7$d}],"gaps":[]}\
+                """
                         .formatted(
                                 minute(90),
                                 hex("t45"),
@@ -360,7 +364,8 @@ class HotMapTest {
                 200,
                 """
                 {"history_hot_region":[{"update_time":%d,"hot_region_type":"write",
-                 "flow_bytes":%d,"start_key":"%s","end_key":"%s"}]}"""
+                 "flow_bytes":%d,"start_key":"%s","end_key":"%s"}]}\
+                """
                         .formatted(minute(52), HOT, hex("t45"), hex("t46")));
         assertEquals(
                 List.of("[0]", "[4194304]", "[0]"),

@@ -57,13 +57,12 @@ class ListShapeTest {
     void everyCommandThatReadsIsAListOrKnownNotToBe() {
         Set<String> undecided = new TreeSet<>();
         CommandTree.byPath()
-                .forEach(
-                        (path, command) -> {
-                            if (command.runsOnBundle()
-                                    && ListColumns.of(path).isPresent() == path.matches(NO_LISTS)) {
-                                undecided.add(path);
-                            }
-                        });
+                .forEach((path, command) -> {
+                    if (command.runsOnBundle()
+                            && ListColumns.of(path).isPresent() == path.matches(NO_LISTS)) {
+                        undecided.add(path);
+                    }
+                });
 
         assertEquals(Set.of(), undecided, "declare a list in columns.txt");
     }

@@ -116,11 +116,10 @@ public final class ManPages {
         section("CHECKS");
         line("Each finding names its check. A check with nothing to say may be left out.");
         CheckDescriptions.all()
-                .forEach(
-                        (name, description) -> {
-                            item(bold(name));
-                            line(escaped(description));
-                        });
+                .forEach((name, description) -> {
+                    item(bold(name));
+                    line(escaped(description));
+                });
     }
 
     private void head(String name, String summary) {

@@ -110,62 +110,62 @@ class MemberChangesTest {
     @CsvSource(
             delimiter = '|',
             textBlock =
-                    """
-            vvv  | member add pd4 http://h4:2380 --dry-run     | 0 | would add pd4 as a voter
-            v    | member add pd2 http://h2:2380 --dry-run     | 0 | no quorum from this change
-            vvd  | member add pd4 http://h4:2380 --dry-run     | 7 | not healthy: pd3
-            vvv  | member add pd2 http://h4:2380               | 7 | already a member named pd2
-            vvv  | member add pd4 http://h2:2380               | 7 | is the peer URL of pd2
-            vvu  | member add pd4 http://h4:2380               | 7 | has not started
-            vvu  | member add pd3 http://h3:2380               | 7 | the learner at http://h3:2380
-            vvu  | member add pd3 http://h3:2380 --learner     | 0 | pdctl member promote pd3
-            vvu  | member add pd3 http://h3:2380 --learner     | 0 | pd-server --config FILE
-            vvv  | member add a;b http://h4:2380               | 2 | not a valid member name
-            vvv  | member add pd4 h4:2380                      | 2 | not a valid peer URL
-            vvv  | member add pd4 http://h4                    | 2 | not a valid peer URL
-            vvv  | member add pd4 http://h4:65536              | 2 | not a valid peer URL
-            vvv  | member add pd4 http://0.0.0.0:2380          | 2 | not a valid peer URL
-            vvl  | member promote pd3 --dry-run                | 0 | would promote pd3
-            vvl  | member promote pd2                          | 0 | already a voter
-            vvl  | member promote pd33                         | 3 | did you mean pd3?
-            vvu  | member promote pd3 --wait 1ms                | 7 | has not started
-            vvx  | member promote pd3 --wait 1ms                | 7 | pd3 is not healthy
-            vvv  | member update pd3 --peer-urls http://n:1 --dry-run | 0 | would update pd3
-            vvd  | member update pd3 --peer-urls http://n:1 --dry-run | 0 | would update pd3
-            vl   | member update pd2 --peer-urls http://n:1 --dry-run | 0 | would update pd2
-            vvd  | member update pd2 --peer-urls http://n:1    | 7 | would cost the quorum
-            vv   | member update pd2 --peer-urls http://n:1    | 7 | would cost the quorum
-            vvv  | member update pd3 --peer-urls http://h2:2380 | 7 | in use by pd2
-            vvv  | member update pd3 --peer-urls http://h3:2380 | 0 | up to date
-            vvv  | member update pd9 --peer-urls http://n:1    | 3 | no member named pd9
-            vvv  | member update pd3 --peer-urls n:1           | 2 | not a valid peer URL
-            vvv  | member update pd3 --all                     | 2 | either NAME
-            vvv  | member update --all                         | 7 | needs pd-node
-            vvv  | member delete name nope --dry-run           | 3 | no member named 'nope'
-            vvv  | member delete id 5 --dry-run                | 3 | prefix 0x
-            vvv  | member delete id 29fd00000000a002 --dry-run | 0 | pd2 would be removed
-            vvd  | member delete name pd3 --dry-run            | 0 | 2 of 3 members
-            vvd  | member delete name pd2 --dry-run            | 7 | only 1 would be healthy
-            vvdl | member delete name pd2 --dry-run            | 7 | only 1 would be healthy
-            vvdl | member delete name pd4 --dry-run            | 0 | 3 of 4 members
-            vl   | member delete name pd1 --dry-run            | 7 | the only voting member
-            vvv  | member leader_priority nope 1 --dry-run     | 3 | no member named 'nope'
-            vvl  | member leader transfer pd3 --dry-run        | 7 | pd3 is a learner
-            vvd  | member leader transfer pd3 --dry-run        | 7 | pd3 is not healthy
-            vvd  | member -o table                             | 0 | pd3   UNHEALTHY
-            vvl  | member list -o table                        | 0 | pd3   learner
-            vvl  | member list --jq map(.is_learner)           | 0 | [false,false,true]
-            vvd  | member list --jq map(.start_timestamp)      | 0 | [5,5,null]
-            vvv  | wait ready --members 3 --caught-up          | 0 | Success
-            vv   | wait ready --members 3 --wait 1ms           | 5 | 2 of 3 members have joined
-            vvu  | wait ready --wait 1ms                       | 5 | has not started
-            vvv  | wait ready --members 0                      | 2 | expected 1 to 999
-            vv   | log --jq .pd2                               | 0 | warn
-            vv   | log debug pd22                              | 3 | did you mean pd2?
-            vv   | log loud --dry-run                          | 2 | not a valid log level
-            vv   | log debug pd2 --dry-run                     | 0 | would set the log level
-            vv   | tso now --dry-run                           | 0 | would get a timestamp
-            """)
+"""
+vvv  | member add pd4 http://h4:2380 --dry-run     | 0 | would add pd4 as a voter
+v    | member add pd2 http://h2:2380 --dry-run     | 0 | no quorum from this change
+vvd  | member add pd4 http://h4:2380 --dry-run     | 7 | not healthy: pd3
+vvv  | member add pd2 http://h4:2380               | 7 | already a member named pd2
+vvv  | member add pd4 http://h2:2380               | 7 | is the peer URL of pd2
+vvu  | member add pd4 http://h4:2380               | 7 | has not started
+vvu  | member add pd3 http://h3:2380               | 7 | the learner at http://h3:2380
+vvu  | member add pd3 http://h3:2380 --learner     | 0 | pdctl member promote pd3
+vvu  | member add pd3 http://h3:2380 --learner     | 0 | pd-server --config FILE
+vvv  | member add a;b http://h4:2380               | 2 | not a valid member name
+vvv  | member add pd4 h4:2380                      | 2 | not a valid peer URL
+vvv  | member add pd4 http://h4                    | 2 | not a valid peer URL
+vvv  | member add pd4 http://h4:65536              | 2 | not a valid peer URL
+vvv  | member add pd4 http://0.0.0.0:2380          | 2 | not a valid peer URL
+vvl  | member promote pd3 --dry-run                | 0 | would promote pd3
+vvl  | member promote pd2                          | 0 | already a voter
+vvl  | member promote pd33                         | 3 | did you mean pd3?
+vvu  | member promote pd3 --wait 1ms                | 7 | has not started
+vvx  | member promote pd3 --wait 1ms                | 7 | pd3 is not healthy
+vvv  | member update pd3 --peer-urls http://n:1 --dry-run | 0 | would update pd3
+vvd  | member update pd3 --peer-urls http://n:1 --dry-run | 0 | would update pd3
+vl   | member update pd2 --peer-urls http://n:1 --dry-run | 0 | would update pd2
+vvd  | member update pd2 --peer-urls http://n:1    | 7 | would cost the quorum
+vv   | member update pd2 --peer-urls http://n:1    | 7 | would cost the quorum
+vvv  | member update pd3 --peer-urls http://h2:2380 | 7 | in use by pd2
+vvv  | member update pd3 --peer-urls http://h3:2380 | 0 | up to date
+vvv  | member update pd9 --peer-urls http://n:1    | 3 | no member named pd9
+vvv  | member update pd3 --peer-urls n:1           | 2 | not a valid peer URL
+vvv  | member update pd3 --all                     | 2 | either NAME
+vvv  | member update --all                         | 7 | needs pd-node
+vvv  | member delete name nope --dry-run           | 3 | no member named 'nope'
+vvv  | member delete id 5 --dry-run                | 3 | prefix 0x
+vvv  | member delete id 29fd00000000a002 --dry-run | 0 | pd2 would be removed
+vvd  | member delete name pd3 --dry-run            | 0 | 2 of 3 members
+vvd  | member delete name pd2 --dry-run            | 7 | only 1 would be healthy
+vvdl | member delete name pd2 --dry-run            | 7 | only 1 would be healthy
+vvdl | member delete name pd4 --dry-run            | 0 | 3 of 4 members
+vl   | member delete name pd1 --dry-run            | 7 | the only voting member
+vvv  | member leader_priority nope 1 --dry-run     | 3 | no member named 'nope'
+vvl  | member leader transfer pd3 --dry-run        | 7 | pd3 is a learner
+vvd  | member leader transfer pd3 --dry-run        | 7 | pd3 is not healthy
+vvd  | member -o table                             | 0 | pd3   UNHEALTHY
+vvl  | member list -o table                        | 0 | pd3   learner
+vvl  | member list --jq map(.is_learner)           | 0 | [false,false,true]
+vvd  | member list --jq map(.start_timestamp)      | 0 | [5,5,null]
+vvv  | wait ready --members 3 --caught-up          | 0 | Success
+vv   | wait ready --members 3 --wait 1ms           | 5 | 2 of 3 members have joined
+vvu  | wait ready --wait 1ms                       | 5 | has not started
+vvv  | wait ready --members 0                      | 2 | expected 1 to 999
+vv   | log --jq .pd2                               | 0 | warn
+vv   | log debug pd22                              | 3 | did you mean pd2?
+vv   | log loud --dry-run                          | 2 | not a valid log level
+vv   | log debug pd2 --dry-run                     | 0 | would set the log level
+vv   | tso now --dry-run                           | 0 | would get a timestamp
+""")
     void checksAndDryRunsChangeNothing(String kinds, String line, int exit, String text) {
         cluster(pd, kinds);
 

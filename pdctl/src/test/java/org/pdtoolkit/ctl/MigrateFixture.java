@@ -25,7 +25,8 @@ abstract class MigrateFixture {
             {'name':'NAME','data-dir':'/data/NAME','client-urls':'http://0.0.0.0:2379','lease':5,
              'schedule':{'leader-schedule-limit':4,'low-space-ratio':0.8,'newer-setting':1},
              'replication':{'enable-placement-rules':'true'},'enable-local-tso':false,
-             'security':{'cert-path':'','encryption':{'data-encryption-method':'plaintext'}}}""";
+             'security':{'cert-path':'','encryption':{'data-encryption-method':'plaintext'}}}\
+            """;
     static final String KEYSPACES = "v2/keyspaces?limit=1000&page_token=";
 
     final List<EtcdServer> members = List.of(new EtcdServer(), new EtcdServer());
@@ -134,13 +135,12 @@ abstract class MigrateFixture {
                         .map(region -> region.split("/", -1))
                         .filter(region -> region[1].isEmpty() || region[1].compareTo(from) > 0)
                         .limit(2)
-                        .flatMap(
-                                region ->
-                                        Stream.of(
-                                                2,
-                                                proto(2, region[0], 3, region[1]),
-                                                3,
-                                                proto(1, Long.parseLong(region[2]))))
+                        .flatMap(region ->
+                                Stream.of(
+                                        2,
+                                        proto(2, region[0], 3, region[1]),
+                                        3,
+                                        proto(1, Long.parseLong(region[2]))))
                         .toArray());
     }
 

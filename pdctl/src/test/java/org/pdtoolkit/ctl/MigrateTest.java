@@ -92,19 +92,19 @@ class MigrateTest extends MigrateFixture {
             delimiter = '|',
             quoteCharacter = '`',
             textBlock =
-                    """
-            jobs       | v1/gc/safepoint | 'expired_at':1} | 'expired_at':99999999999}
-            jobs       | v1/gc/safepoint | ticdc | lightning-7
-            jobs       | v1/config/region-label/rules | 'deny' | 'deny','ttl':'5m'
-            jobs       | v1/admin/cluster/markers/snapshot-recovering | false | true
-            jobs       | v1/admin/unsafe/remove-failed-stores/show | No on-going | Collecting for
-            stores     | v1/stores | Up | Offline
-            stores routes | v1/stores | {'stores' | not JSON
-            features   | v1/config | plaintext | aes128-ctr
-            features   | v1/config | 'enable-local-tso':false | 'enable-local-tso':true
-            schedulers | v1/schedulers | evict-leader | user-plugin
-            settings   | v1/config | 'newer-setting':1 | 'newer-setting':2
-            """)
+"""
+jobs       | v1/gc/safepoint | 'expired_at':1} | 'expired_at':99999999999}
+jobs       | v1/gc/safepoint | ticdc | lightning-7
+jobs       | v1/config/region-label/rules | 'deny' | 'deny','ttl':'5m'
+jobs       | v1/admin/cluster/markers/snapshot-recovering | false | true
+jobs       | v1/admin/unsafe/remove-failed-stores/show | No on-going | Collecting for
+stores     | v1/stores | Up | Offline
+stores routes | v1/stores | {'stores' | not JSON
+features   | v1/config | plaintext | aes128-ctr
+features   | v1/config | 'enable-local-tso':false | 'enable-local-tso':true
+schedulers | v1/schedulers | evict-leader | user-plugin
+settings   | v1/config | 'newer-setting':1 | 'newer-setting':2
+""")
     void checkBlocks(String check, String path, String from, String to) {
         change(path, from, to);
         assertFailed(7, run("migrate", "check"), check.split(" "));
@@ -175,23 +175,23 @@ class MigrateTest extends MigrateFixture {
             delimiter = '|',
             quoteCharacter = '`',
             textBlock =
-                    """
-            cluster id         | v1/members | 551615 | 551614
-            members            | v1/members | 'name':'pd2' | 'name':'pd2','leader_priority':1
-            stores             | v1/stores | s1 | s2
-            stores             | v1/stores | 'leader_weight':1 | 'leader_weight':2
-            stores             | v1/stores/limit | 15 | 16
-            rules              | v1/config/placement-rule | 'count':3 | 'count':1
-            rules              | v1/config/placement-rule | 'pd', | 'pd','group_index':1,
-            label rules        | v1/config/region-label/rules | deny | allow
-            settings           | v1/config | 'leader-schedule-limit':4 | 'leader-schedule-limit':0
-            schedulers         | v1/schedulers | ,'scatter-range-scheduler-a' | ``
-            scheduler settings | v1/scheduler-config/evict-leader-scheduler/list | '1' | '2'
-            keyspaces          | v2/keyspaces?limit=1000&page_token=1 | ENABLED | DISABLED
-            safe points        | v1/gc/safepoint | :70 | :69
-            safe points        | v1/gc/safepoint | :80 | :79
-            safe points        | v1/gc/safepoint | ticdc | other
-            """)
+"""
+cluster id         | v1/members | 551615 | 551614
+members            | v1/members | 'name':'pd2' | 'name':'pd2','leader_priority':1
+stores             | v1/stores | s1 | s2
+stores             | v1/stores | 'leader_weight':1 | 'leader_weight':2
+stores             | v1/stores/limit | 15 | 16
+rules              | v1/config/placement-rule | 'count':3 | 'count':1
+rules              | v1/config/placement-rule | 'pd', | 'pd','group_index':1,
+label rules        | v1/config/region-label/rules | deny | allow
+settings           | v1/config | 'leader-schedule-limit':4 | 'leader-schedule-limit':0
+schedulers         | v1/schedulers | ,'scatter-range-scheduler-a' | ``
+scheduler settings | v1/scheduler-config/evict-leader-scheduler/list | '1' | '2'
+keyspaces          | v2/keyspaces?limit=1000&page_token=1 | ENABLED | DISABLED
+safe points        | v1/gc/safepoint | :70 | :69
+safe points        | v1/gc/safepoint | :80 | :79
+safe points        | v1/gc/safepoint | ticdc | other
+""")
     void verifyFindsEachDifference(String section, String path, String from, String to) {
         String file = record();
         change(path, from, to);
@@ -202,15 +202,15 @@ class MigrateTest extends MigrateFixture {
     @CsvSource(
             delimiter = '|',
             textBlock =
-                    """
-            /b/1 b/d/2 d//3 | b/d/2                   | 9 | 2 key ranges: [, 62), [64, )
-            /b/1 b/d/2 d//3 | /b/1 b/d/0 d//3         | 9 | 1 key range: [62, 64)
-            /b/1 b/d/2 d//3 | /a/1 a/b/1 b/c/1 d//3   | 9 | 1 key range: [63, 64)
-            /b/1 b/d/2 d//3 | //0                     | 9 | 1 key range: [, )
-            /b/1 b/d/2 d//3 | /c/1 c//2               | 0 | every key has a region with a leader
-            /b/1 d//3       | /b/1 b/c/2 d//3         | 0 | as before the move
-            /b/1 c/d/2 e//3 | /a/1 f//3               | 9 | [61, 62), [63, 64), [65, 66)
-            """)
+"""
+/b/1 b/d/2 d//3 | b/d/2                   | 9 | 2 key ranges: [, 62), [64, )
+/b/1 b/d/2 d//3 | /b/1 b/d/0 d//3         | 9 | 1 key range: [62, 64)
+/b/1 b/d/2 d//3 | /a/1 a/b/1 b/c/1 d//3   | 9 | 1 key range: [63, 64)
+/b/1 b/d/2 d//3 | //0                     | 9 | 1 key range: [, )
+/b/1 b/d/2 d//3 | /c/1 c//2               | 0 | every key has a region with a leader
+/b/1 d//3       | /b/1 b/c/2 d//3         | 0 | as before the move
+/b/1 c/d/2 e//3 | /a/1 f//3               | 9 | [61, 62), [63, 64), [65, 66)
+""")
     void verifyNamesTheKeysThatHaveLostTheirRoute(
             String before, String after, int exit, String text) {
         regions = List.of(before.split(" "));
@@ -449,13 +449,13 @@ class MigrateTest extends MigrateFixture {
             delimiter = '|',
             textBlock =
                     """
-            2 | plan
-            2 | plan --tiup tidb
-            2 | plan --unit pd --package a
-            2 | plan --unit a;b
-            2 | plan --tiup tidb --package /no/such/file
-            7 | plan --unit pd
-            """)
+                    2 | plan
+                    2 | plan --tiup tidb
+                    2 | plan --unit pd --package a
+                    2 | plan --unit a;b
+                    2 | plan --tiup tidb --package /no/such/file
+                    7 | plan --unit pd
+                    """)
     void planPrintsNoScriptIfItCannotWork(int exit, String line) {
         serve("v1/members/elections", "[]");
         Cli cli = run(("migrate " + line).split(" "));
@@ -567,11 +567,10 @@ class MigrateTest extends MigrateFixture {
         assertEquals(7, cli.exit(), cli.out());
         assertTrue(
                 Json.items(Json.parse(cli.out())).stream()
-                        .anyMatch(
-                                one ->
-                                        Json.text(one, "check").equals(check)
-                                                && Json.compact(one)
-                                                        .contains("'" + field + "' is missing")),
+                        .anyMatch(one ->
+                                Json.text(one, "check").equals(check)
+                                        && Json.compact(one)
+                                                .contains("'" + field + "' is missing")),
                 cli.out());
     }
 

@@ -35,10 +35,8 @@ class MigrateTimestampsTest {
                     List.of(verdict),
                     ((List<?>) Json.parse(cli.out()))
                             .stream()
-                                    .filter(
-                                            finding ->
-                                                    Json.text(finding, "check")
-                                                            .equals("timestamps"))
+                                    .filter(finding ->
+                                            Json.text(finding, "check").equals("timestamps"))
                                     .map(finding -> Json.text(finding, "verdict"))
                                     .toList(),
                     cli.out() + cli.err());

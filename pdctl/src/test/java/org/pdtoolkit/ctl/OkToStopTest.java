@@ -103,19 +103,19 @@ class OkToStopTest {
             quoteCharacter = '"',
             textBlock =
                     """
-            1 2 3    | 1                        |                      |
-            1 2 3    | --label zone=Z1          | majority             |
-            1 3 4    | --label zone=z1          |                      |
-            1 3 4    | 3 --label zone=z1        | majority             |
-            1 2 5    | 1                        | store_down           |
-            1 2w 3w  | 1                        | witness              |
-            1 2 3 6L | 6                        | last_tiflash_replica |
-            1 2 3 6L | 6 --allow-tiflash-outage |                      |
-            1 2 3    | 1 | pending_peer | 'pending_peers':[{'id':3,'store_id':3}]
-            1 2 3    | 1 | down_peer    | 'down_peers':[{'peer':{'id':3,'store_id':3}}]
-            1 2 3    | 4 | not_reported | 'leader':{'role_name':'Voter'}
-            1 2 3    | 4 | not_reported | 'approximate_size':0
-            """)
+                    1 2 3    | 1                        |                      |
+                    1 2 3    | --label zone=Z1          | majority             |
+                    1 3 4    | --label zone=z1          |                      |
+                    1 3 4    | 3 --label zone=z1        | majority             |
+                    1 2 5    | 1                        | store_down           |
+                    1 2w 3w  | 1                        | witness              |
+                    1 2 3 6L | 6                        | last_tiflash_replica |
+                    1 2 3 6L | 6 --allow-tiflash-outage |                      |
+                    1 2 3    | 1 | pending_peer | 'pending_peers':[{'id':3,'store_id':3}]
+                    1 2 3    | 1 | down_peer    | 'down_peers':[{'peer':{'id':3,'store_id':3}}]
+                    1 2 3    | 4 | not_reported | 'leader':{'role_name':'Voter'}
+                    1 2 3    | 4 | not_reported | 'approximate_size':0
+                    """)
     void readsPdsRegions(String peers, String words, String expected, String more) {
         stores();
         oneRegion(peers, more);
@@ -129,12 +129,12 @@ class OkToStopTest {
             quoteCharacter = '"',
             textBlock =
                     """
-            'is_busy':true,'slow_score':100                    | store_stalled
-            'is_busy':true,'slow_score':100,'is_stalled':true  | store_stalled
-            'is_busy':true,'slow_score':100,'is_stalled':false |
-            'is_busy':true,'slow_score':99                     |
-            'slow_score':100                                   |
-            """)
+                    'is_busy':true,'slow_score':100                    | store_stalled
+                    'is_busy':true,'slow_score':100,'is_stalled':true  | store_stalled
+                    'is_busy':true,'slow_score':100,'is_stalled':false |
+                    'is_busy':true,'slow_score':99                     |
+                    'slow_score':100                                   |
+                    """)
     void aStoreThatMaySendSubstituteHeartbeatsHasNoVote(String status, String expected) {
         statusOfStore3 = status + ",";
         stores();
@@ -274,13 +274,13 @@ class OkToStopTest {
             delimiter = '|',
             textBlock =
                     """
-            ''                        | 2 | no store is given
-            x                         | 2 | store id
-            --label zone              | 2 | expected KEY=VALUE
-            1 9                       | 3 | no such store: store 9
-            1 --label zone=z9         | 3 | the values of zone are z1, z2, z3
-            --label zone=z1,engine=x  | 3 | no store has the label
-            """)
+                    ''                        | 2 | no store is given
+                    x                         | 2 | store id
+                    --label zone              | 2 | expected KEY=VALUE
+                    1 9                       | 3 | no such store: store 9
+                    1 --label zone=z9         | 3 | the values of zone are z1, z2, z3
+                    --label zone=z1,engine=x  | 3 | no store has the label
+                    """)
     void aWrongSelectionIsAnError(String words, int exit, String phrase) {
         stores();
         oneRegion("1 2 3", null);
@@ -295,14 +295,14 @@ class OkToStopTest {
     @CsvSource(
             delimiter = '|',
             textBlock =
-                    """
-            1 2 3 |      | tolerance warning, labels warning | but not zone z1: 1 region
-            1 3 4 |      | tolerance ok, labels warning | config set location-labels --dry-run zone
-            1 3 4 | zone | tolerance ok, labels ok | survives any 1 store, any 1 host and any 1 zone
-            1 2 3 | zone | tolerance warning, labels ok | PD separates them
-            1 3 5 | zone | tolerance warning, labels ok | does not survive the loss of store 1
-            1 3 4 | zone,rak | tolerance ok, labels warning | location-labels has rak, but
-            """)
+"""
+1 2 3 |      | tolerance warning, labels warning | but not zone z1: 1 region
+1 3 4 |      | tolerance ok, labels warning | config set location-labels --dry-run zone
+1 3 4 | zone | tolerance ok, labels ok | survives any 1 store, any 1 host and any 1 zone
+1 2 3 | zone | tolerance warning, labels ok | PD separates them
+1 3 5 | zone | tolerance warning, labels ok | does not survive the loss of store 1
+1 3 4 | zone,rak | tolerance ok, labels warning | location-labels has rak, but
+""")
     void doctorStatesTheFaultTolerance(String peers, String labels, String found, String phrase) {
         String member = "{'name':'pd1','member_id':1,'client_urls':['" + pd.url() + "']}";
         serve(API + "health", "[" + member + "]");
@@ -321,11 +321,8 @@ class OkToStopTest {
         List<String> verdicts =
                 ((List<?>) Json.parse(out))
                         .stream()
-                                .map(
-                                        row ->
-                                                Json.text(row, "check")
-                                                        + " "
-                                                        + Json.text(row, "verdict"))
+                                .map(row ->
+                                        Json.text(row, "check") + " " + Json.text(row, "verdict"))
                                 .filter(row -> row.matches("(tolerance|labels) .*"))
                                 .toList();
         assertEquals(found, String.join(", ", verdicts), out);

@@ -39,7 +39,8 @@ class OnlyCopyTest {
                     """
                     {"name":"pd%1$d","member_id":"%1$d","raft_cluster_id":"1","cluster_id":"%2$d",
                      "history":{"id":"%2$d","origin":"bootstrap","started":"%2$d-01-01T00:00:00Z"},
-                     "peer_urls":["http://127.0.0.1:%1$d"],"storage_damage":"%3$s"}"""
+                     "peer_urls":["http://127.0.0.1:%1$d"],"storage_damage":"%3$s"}\
+                    """
                             .formatted(id, damaged ? 2020 : 2021, damaged ? "log is lost" : "");
             String metrics =
                     """

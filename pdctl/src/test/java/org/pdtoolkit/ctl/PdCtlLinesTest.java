@@ -64,7 +64,7 @@ class PdCtlLinesTest {
         // 'operator add' then reads whether the operator still runs.
         sent.removeIf(
                 request -> line.contains("add") && request.startsWith("GET " + API + "operators/"));
-        assertEquals(body == null ? call : call + " " + body, sent.get(sent.size() - 1));
+        assertEquals(body == null ? call : call + " " + body, sent.getLast());
     }
 
     @ParameterizedTest

@@ -86,14 +86,12 @@ class PdReleasesTest {
             expect(url, line, 1, "needs pd-node");
         }
         Map.of("hot buckets", "7.5", "region topread query", "8.5")
-                .forEach(
-                        (line, since) -> {
-                            Cli cli = run(url, line);
-                            assertTrue(
-                                    cli.exit() == 0
-                                            || cli.err().contains("needs pd-server " + since),
-                                    cli.err());
-                        });
+                .forEach((line, since) -> {
+                    Cli cli = run(url, line);
+                    assertTrue(
+                            cli.exit() == 0 || cli.err().contains("needs pd-server " + since),
+                            cli.err());
+                });
     }
 
     /** Serves a sample: the scheduler's stored record, and then one response per line. */

@@ -14,14 +14,13 @@ final class Pipes {
     static Path create(Path pipe, String content) throws IOException, InterruptedException {
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
         Thread writer =
-                new Thread(
-                        () -> {
-                            try {
-                                Files.writeString(pipe, content);
-                            } catch (IOException e) {
-                                throw new UncheckedIOException(e);
-                            }
-                        });
+                new Thread(() -> {
+                    try {
+                        Files.writeString(pipe, content);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
         writer.setDaemon(true);
         writer.start();
         return pipe;

@@ -295,7 +295,8 @@ class RecoverTest {
                 """
                 {"stores":[{"store":{"id":1,"state_name":"Up"},
                  "status":{"capacity":"1GiB","available":"1GiB","region_count":0}},
-                {"store":{"id":2,"state_name":"Tombstone"},"status":{"region_count":1}}]}""";
+                {"store":{"id":2,"state_name":"Tombstone"},"status":{"region_count":1}}]}\
+                """;
         up("a", "5 60 60 follower")
                 .on(SHOW, 200, "[{\"info\":\"" + info + "\"}]")
                 .on(API + "stores?state=0&state=1&state=2", 200, stores)
@@ -329,7 +330,8 @@ class RecoverTest {
                   "time":"2026-01-02 03:04:05.678",
                   "actions":{"store 1":["force leader on regions: 2","demote peers"]}},
                  {"info":"Unsafe recovery Finished","time":"2026-01-02 03:04:09.000",
-                  "details":["affected table ids: 45"]}]""";
+                  "details":["affected table ids: 45"]}]\
+                """;
         PdServer pd = PdServer.start().on(SHOW, 200, body);
         servers.add(pd);
         String[] words = {"-u", pd.url(), "unsafe", "remove-failed-stores", "show"};

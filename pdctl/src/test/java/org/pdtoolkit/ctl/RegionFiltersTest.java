@@ -173,19 +173,14 @@ class RegionFiltersTest {
             filters.keySet().removeIf(flag -> random.nextInt(4) > 0);
             Stream<Sample> expected =
                     regions.stream()
-                            .filter(
-                                    one ->
-                                            filters.values().stream()
-                                                    .allMatch(filter -> filter.test(one)));
+                            .filter(one ->
+                                    filters.values().stream().allMatch(filter -> filter.test(one)));
             String sort = List.of("", "size", "write").get(random.nextInt(3));
             if (!sort.isEmpty()) {
                 expected =
                         expected.sorted(
-                                Comparator.comparing(
-                                                (Sample one) ->
-                                                        sort.equals("size")
-                                                                ? -one.mib()
-                                                                : -one.written())
+                                Comparator.comparing((Sample one) ->
+                                                sort.equals("size") ? -one.mib() : -one.written())
                                         .thenComparing(Sample::id));
             }
             int limit = random.nextBoolean() ? 1 + random.nextInt(9) : 20_000;
@@ -280,16 +275,15 @@ class RegionFiltersTest {
         List<Sample> regions =
                 serve(
                         IntStream.range(0, 4)
-                                .mapToObj(
-                                        i ->
-                                                new Sample(
-                                                        i,
-                                                        100 + 10 * i,
-                                                        List.of(1, 4, i == 3 ? 5 : 2),
-                                                        64,
-                                                        0,
-                                                        false,
-                                                        i == 3))
+                                .mapToObj(i ->
+                                        new Sample(
+                                                i,
+                                                100 + 10 * i,
+                                                List.of(1, 4, i == 3 ? 5 : 2),
+                                                64,
+                                                0,
+                                                false,
+                                                i == 3))
                                 .toList());
         pd.on(API + "regions/check/down-peer", 200, list(regions, any -> false))
                 .on(API + "config", 200, "{\"replication\":{\"max-replicas\":3}}")

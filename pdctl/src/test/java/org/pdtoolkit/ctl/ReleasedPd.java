@@ -81,17 +81,15 @@ final class ReleasedPd implements AutoCloseable {
         for (int id = 1; id <= 3; id++) {
             call("PutStore", proto(2, store(id)));
         }
-        await(
-                () -> {
-                    heartbeats();
-                    return ClusterNames.schedulers(client).contains("balance-hot-region-scheduler");
-                });
+        await(() -> {
+            heartbeats();
+            return ClusterNames.schedulers(client).contains("balance-hot-region-scheduler");
+        });
         Cli.run("-u", url, "scheduler", "add", PdReleasesTest.SLOW);
-        await(
-                () -> {
-                    heartbeats();
-                    return slowRecord().contains("[3]");
-                });
+        await(() -> {
+            heartbeats();
+            return slowRecord().contains("[3]");
+        });
     }
 
     String slowRecord() {

@@ -76,7 +76,8 @@ final class RestartableStores implements AutoCloseable {
                 {"store":{"id":%d,"address":%s,"state_name":"Up","start_timestamp":%d,
                 "last_heartbeat":%d,"labels":[{"key":"zone","value":"z1"},
                 {"key":"k8s.io/a-b","value":"$HOME"}]},"status":{"is_busy":%b,
-                "capacity":"1TiB","available":"1TiB","leader_count":0,"region_count":0}}""",
+                "capacity":"1TiB","available":"1TiB","leader_count":0,"region_count":0}}\
+                """,
                 id,
                 Json.compact(ADDRESS + ":2016" + id),
                 100 + (Files.exists(restarts) ? Files.size(restarts) : 0),
@@ -104,17 +105,17 @@ final class RestartableStores implements AutoCloseable {
         String item =
                 """
                 {"store_id":%s,"who":%s,"since":1,"expires":2,"start_timestamp_at_begin":100,
-                "leaders_moved":%b,"leader_count":%s,"caught_up":%b,"lagging_regions":%s}""";
-        maintenance.forEach(
-                (id, who) ->
-                        items.add(
-                                item.formatted(
-                                        id,
-                                        Json.compact(who),
-                                        !leading,
-                                        leading ? 1 : 0,
-                                        !lagging,
-                                        lagging ? 1 : 0)));
+                "leaders_moved":%b,"leader_count":%s,"caught_up":%b,"lagging_regions":%s}\
+                """;
+        maintenance.forEach((id, who) ->
+                items.add(
+                        item.formatted(
+                                id,
+                                Json.compact(who),
+                                !leading,
+                                leading ? 1 : 0,
+                                !lagging,
+                                lagging ? 1 : 0)));
         return items.toString();
     }
 

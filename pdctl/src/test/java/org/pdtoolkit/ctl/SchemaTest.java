@@ -186,9 +186,8 @@ class SchemaTest {
                             " " + directory.resolve("bundle.zip"),
                             "tso now",
                             "")
-                    .forEach(
-                            (name, arguments) ->
-                                    assertFits(name, name + arguments + " -u " + member.url()));
+                    .forEach((name, arguments) ->
+                            assertFits(name, name + arguments + " -u " + member.url()));
         }
     }
 
@@ -282,34 +281,32 @@ class SchemaTest {
      */
     static void check(String at, Object schema, Object value, List<String> wrong) {
         ((Map<?, ?>) schema)
-                .forEach(
-                        (word, rule) -> {
-                            boolean fits =
-                                    switch (word.toString()) {
-                                        case "type" -> typed(rule, value);
-                                        case "const" -> rule.equals(value);
-                                        case "enum" -> ((List<?>) rule).contains(value);
-                                        case "required" -> keys(value).containsAll((List<?>) rule);
-                                        case "additionalProperties" ->
-                                                rule instanceof Map
-                                                        || known(schema).containsAll(keys(value));
-                                        case "properties", "items", "description", "format" -> true;
-                                        default -> false;
-                                    };
-                            if (!fits) {
-                                wrong.add(at + ": " + word + " is " + rule + ", not " + value);
-                            }
-                        });
+                .forEach((word, rule) -> {
+                    boolean fits =
+                            switch (word.toString()) {
+                                case "type" -> typed(rule, value);
+                                case "const" -> rule.equals(value);
+                                case "enum" -> ((List<?>) rule).contains(value);
+                                case "required" -> keys(value).containsAll((List<?>) rule);
+                                case "additionalProperties" ->
+                                        rule instanceof Map
+                                                || known(schema).containsAll(keys(value));
+                                case "properties", "items", "description", "format" -> true;
+                                default -> false;
+                            };
+                    if (!fits) {
+                        wrong.add(at + ": " + word + " is " + rule + ", not " + value);
+                    }
+                });
         if (value instanceof Map<?, ?> object) {
             Object others = Json.field(schema, "additionalProperties");
-            object.forEach(
-                    (name, inner) -> {
-                        Object own = Json.field(Json.field(schema, "properties"), name.toString());
-                        Object rule = own == null ? others : own;
-                        if (rule instanceof Map) {
-                            check(at + "." + name, rule, inner, wrong);
-                        }
-                    });
+            object.forEach((name, inner) -> {
+                Object own = Json.field(Json.field(schema, "properties"), name.toString());
+                Object rule = own == null ? others : own;
+                if (rule instanceof Map) {
+                    check(at + "." + name, rule, inner, wrong);
+                }
+            });
         } else if (value instanceof List<?> list) {
             list.forEach(item -> check(at + "[]", Json.field(schema, "items"), item, wrong));
         }

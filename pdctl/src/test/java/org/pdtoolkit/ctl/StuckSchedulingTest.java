@@ -48,14 +48,14 @@ class StuckSchedulingTest {
         StringBuilder all = new StringBuilder();
         for (int id = 1; id <= states.length; id++) {
             String store =
-                    """
-                    {"store":{"id":%s,"state_name":"%s","last_heartbeat":1700000000000000000,\
-                    "address":"tikv-%1$s.example.com:20160",\
-                    "labels":[{"key":"zone","value":"z%1$s"},{"key":"host","value":"host-%1$s"}]},\
-                    "status":{"leader_count":0,"capacity":"1GiB",\
-                "available":"1.5KiB","used_size":"2MiB",\
-                    "region_count":8}}\
-                """
+"""
+    {"store":{"id":%s,"state_name":"%s","last_heartbeat":1700000000000000000,\
+    "address":"tikv-%1$s.example.com:20160",\
+    "labels":[{"key":"zone","value":"z%1$s"},{"key":"host","value":"host-%1$s"}]},\
+    "status":{"leader_count":0,"capacity":"1GiB",\
+"available":"1.5KiB","used_size":"2MiB",\
+    "region_count":8}}\
+"""
                             .formatted(id, states[id - 1]);
             pages.put("store/" + id, store);
             pages.put(

@@ -23,11 +23,13 @@ class TableTest {
     private static final String ONE_REGION =
             """
             pd /pd/api/v1/regions/key?key= 200 \
-            {"regions":[{"id":2,"start_key":"","end_key":"",%s}]}""";
+            {"regions":[{"id":2,"start_key":"","end_key":"",%s}]}\
+            """;
     private static final String HOT =
             """
             pd /pd/api/v1/hotspot/regions/write 200 {"as_leader":{"1":{"statistics":\
-            [{"region_id":%s,"flow_bytes":2048},{"region_id":999}]}}}""";
+            [{"region_id":%s,"flow_bytes":2048},{"region_id":999}]}}}\
+            """;
     private static final String FIGURES = "[.database, .table, .regions, .size_mib] | @tsv";
 
     private RecordedTidb cluster;
@@ -130,12 +132,11 @@ class TableTest {
 
     @Test
     void aRuleThatIsNotMetAndTiflashReplicasAreReported() throws IOException {
-        restart(
-                line ->
-                        line.replace("\"values\":[\"z1\"]", "\"values\":[\"z2\"]")
-                                .replace(
-                                        "\"tiflash_replica\":null",
-                                        "\"tiflash_replica\":{\"Count\":2,\"Available\":false}"));
+        restart(line ->
+                line.replace("\"values\":[\"z1\"]", "\"values\":[\"z2\"]")
+                        .replace(
+                                "\"tiflash_replica\":null",
+                                "\"tiflash_replica\":{\"Count\":2,\"Available\":false}"));
         String placed = shown("table '我的 库.订单 2026'");
         assertTrue(
                 placed.contains("not in 1 of 1 region")
@@ -153,11 +154,8 @@ class TableTest {
         assertEquals("1\n", piped("table shop.orders --jq .shared_regions"));
         assertEquals("[1,7]\n", piped("table shop --databases --jq '.[] | [.regions, .size_mib]'"));
 
-        restart(
-                line ->
-                        line.contains("/regions/key")
-                                ? ONE_REGION.formatted("\"end_key\":\"61\"")
-                                : line);
+        restart(line ->
+                line.contains("/regions/key") ? ONE_REGION.formatted("\"end_key\":\"61\"") : line);
         String notes = Cli.run(cluster.args("table")).err();
         assertTrue(
                 notes.contains("no heartbeat yet of") && notes.contains("no region covers"), notes);
@@ -171,17 +169,14 @@ class TableTest {
     @Test
     void theJsonMatchesItsSchema() {
         Map.of("table", "table", "table DB.TABLE", "table shop.visits")
-                .forEach(
-                        (name, line) -> {
-                            List<String> wrong = new ArrayList<>();
-                            Object schema =
-                                    Json.field(
-                                            Json.field(
-                                                    Json.parse(Cli.run("schema").out()), "$defs"),
-                                            name);
-                            SchemaTest.check(name, schema, Json.parse(piped(line)), wrong);
-                            assertEquals(List.of(), wrong);
-                        });
+                .forEach((name, line) -> {
+                    List<String> wrong = new ArrayList<>();
+                    Object schema =
+                            Json.field(
+                                    Json.field(Json.parse(Cli.run("schema").out()), "$defs"), name);
+                    SchemaTest.check(name, schema, Json.parse(piped(line)), wrong);
+                    assertEquals(List.of(), wrong);
+                });
     }
 
     @Test
@@ -255,25 +250,25 @@ class TableTest {
             delimiter = '|',
             textBlock =
                     """
-        table shop.order | 3 | did you mean orders?
-        table shp.orders | 3 | did you mean shop?
-        table shop.recent | 3 | is a view
-        region --table shop.visits(p9) | 3 | has no partition p9
-                    region --table "shop.orders row 7" | 2 | is a key
-                    region key "shop.visits row 7" | 2 | is partitioned
-                    region key "shop.orders row 15~" | 2 | 64-bit integer
-                    region key "shop.orders row (1,2)" | 2 | too many values
-                    region key --format table "meta DB:2" | 2 | not a complete key
-                    region key --format table t45_r15~ | 2 | not a complete key
-                    region key --format table shop.orders --tidb off | 2 | turned off
-                    table shop.orders --store 1 | 2 | only to the list
-                    table --sort age | 2 | invalid --sort
-        region --table shop | 2 | expected DB.TABLE
-        region 5 --table shop.orders | 2 | cannot be combined
-        region topread query --table t5 | 2 | cannot sort by queries
-        table shop.orders --tidb off | 2 | turned off
-        table --tidb a,b | 2 | invalid TiDB address
-        """)
+                    table shop.order | 3 | did you mean orders?
+                    table shp.orders | 3 | did you mean shop?
+                    table shop.recent | 3 | is a view
+                    region --table shop.visits(p9) | 3 | has no partition p9
+                                region --table "shop.orders row 7" | 2 | is a key
+                                region key "shop.visits row 7" | 2 | is partitioned
+                                region key "shop.orders row 15~" | 2 | 64-bit integer
+                                region key "shop.orders row (1,2)" | 2 | too many values
+                                region key --format table "meta DB:2" | 2 | not a complete key
+                                region key --format table t45_r15~ | 2 | not a complete key
+                                region key --format table shop.orders --tidb off | 2 | turned off
+                                table shop.orders --store 1 | 2 | only to the list
+                                table --sort age | 2 | invalid --sort
+                    region --table shop | 2 | expected DB.TABLE
+                    region 5 --table shop.orders | 2 | cannot be combined
+                    region topread query --table t5 | 2 | cannot sort by queries
+                    table shop.orders --tidb off | 2 | turned off
+                    table --tidb a,b | 2 | invalid TiDB address
+                    """)
     void aMistakeNamesItsCause(String line, int exit, String says) {
         Cli cli = Cli.run(cluster.args(line));
         assertEquals(exit, cli.exit(), cli.err());
@@ -342,10 +337,8 @@ class TableTest {
     @ValueSource(
             strings = {"[tikv:9005]Region is unavailable", "[schema:1146]Table does not exist"})
     void withoutDefinitionsTheListedNamesRemain(String error) throws IOException {
-        restart(
-                line ->
-                        line.replaceFirst(
-                                "^(tidb /(?:db-table/|schema\\?)\\S+) .*", "$1 400 " + error));
+        restart(line ->
+                line.replaceFirst("^(tidb /(?:db-table/|schema\\?)\\S+) .*", "$1 400 " + error));
         String list = shown("table");
         assertTrue(
                 list.contains("\nshop.orders ")

@@ -53,7 +53,7 @@ final class TestBundle {
     }
 
     TestBundle on(String path, int status, String json) throws IOException {
-        Endpoint from = endpoints.get(endpoints.size() - 1);
+        Endpoint from = endpoints.getLast();
         writer.response(
                 new Request("get", "GET", path, null),
                 new Response(from, status, "", ErrorDetails.NONE),
@@ -77,13 +77,12 @@ final class TestBundle {
         writer.regions(
                 stream(
                         IntStream.rangeClosed(1, count)
-                                .mapToObj(
-                                        id ->
-                                                region.formatted(
-                                                        id,
-                                                        id == 1 ? "" : key(id - 1),
-                                                        id == count ? "" : key(id),
-                                                        id == 2 ? 4 : 3))
+                                .mapToObj(id ->
+                                        region.formatted(
+                                                id,
+                                                id == 1 ? "" : key(id - 1),
+                                                id == count ? "" : key(id),
+                                                id == 2 ? 4 : 3))
                                 .collect(Collectors.joining(",", "{'regions':[", "]}"))));
         writer.regionsComplete();
         return this;

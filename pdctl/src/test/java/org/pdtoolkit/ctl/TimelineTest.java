@@ -66,12 +66,14 @@ class TimelineTest {
                 """
                 [{"time":"2025-03-01T03:30:00Z","leader":"pd2","previous_leader":"pd1",
                   "cause":"gone","leaderless_ms":400,"claim_ms":15,"prepare_ms":5},
-                 {"time":"2025-03-01T02:00:00Z","leader":"pd1","previous_leader":""}]""";
+                 {"time":"2025-03-01T02:00:00Z","leader":"pd1","previous_leader":""}]\
+                """;
         String audit =
                 """
                 [{"number":7,"time":"2025-03-01T03:20:00Z","certificate":"alice","method":"POST",
                   "target":"/pd/api/v1/store/4/limit","status":200,"intact":true,
-                  "changes":[{"field":"4.add-peer","before":15,"after":1}]}]""";
+                  "changes":[{"field":"4.add-peer","before":15,"after":1}]}]\
+                """;
         for (PdServer pd : List.of(pd1, pd2)) {
             pd.on(API + "members/elections", 200, elections)
                     .on(AUDIT, auditStatus, auditStatus == 200 ? audit : "permission denied");
@@ -101,8 +103,9 @@ class TimelineTest {
                             .formatted(parts[0], parts[1], parts[2]));
         }
         return """
-               {"time":%d,"kind":"%s","text":"%s","store_ids":[%d],"region_ids":%s,"ranges":%s,
-                "fields":{"status":"finished","duration_ms":"30"}}"""
+        {"time":%d,"kind":"%s","text":"%s","store_ids":[%d],"region_ids":%s,"ranges":%s,
+         "fields":{"status":"finished","duration_ms":"30"}}\
+        """
                 .formatted(minute(minute), kind, text, store, ids, keys);
     }
 
@@ -244,12 +247,11 @@ class TimelineTest {
             List<String> ranges =
                     Stream.of(tidb.id("orders"), tidb.id("visits"), 9_001L, 9_002L)
                             .map(TableKeys::table)
-                            .map(
-                                    span ->
-                                            "{\"start_key\":\"%s\",\"end_key\":\"%s\"}"
-                                                    .formatted(
-                                                            RegionScan.hex(span.start()),
-                                                            RegionScan.hex(span.end())))
+                            .map(span ->
+                                    "{\"start_key\":\"%s\",\"end_key\":\"%s\"}"
+                                            .formatted(
+                                                    RegionScan.hex(span.start()),
+                                                    RegionScan.hex(span.end())))
                             .toList();
             String event =
                     event(40, "quorum", "regions lost quorum", 4)
@@ -345,7 +347,8 @@ class TimelineTest {
         String denial =
                 """
                 {"number":%d,"time":"2025-03-01T03:20:00Z","certificate":"grafana","method":"GET",
-                 "target":"%s","status":403,"result":"permission denied: no","intact":true}""";
+                 "target":"%s","status":403,"result":"permission denied: no","intact":true}\
+                """;
         String audit =
                 List.of(denial.formatted(9, AUDIT.substring(4)), denial.formatted(8, "/metrics"))
                         .toString();
@@ -426,7 +429,8 @@ class TimelineTest {
                 """
                 [{"number":7,"time":"2025-03-01T03:20:00Z","certificate":"alice","method":"POST",
                   "target":"/pd/api/v1/a","body":"{\\"b\\":1}","status":200,"intact":true,
-                  "changes":[{"field":"","before":%s,"after":%s}]}]"""
+                  "changes":[{"field":"","before":%s,"after":%s}]}]\
+                """
                         .formatted(before, after);
         Stream.of(pd1, pd2).forEach(pd -> pd.on(AUDIT, 200, audit));
 
@@ -491,7 +495,8 @@ class TimelineTest {
         String peer =
                 """
                 {"update_time":%d,"region_id":2,"store_id":%d,"hot_region_type":"write",
-                 "flow_bytes":2097152,"start_key":"62"}""";
+                 "flow_bytes":2097152,"start_key":"62"}\
+                """;
         return "{\"history_hot_region\":[%s,%s],%s}"
                 .formatted(
                         peer.formatted(minute(minute), 1),

@@ -72,7 +72,8 @@ class TopTest {
                         """
                         {"regions":1,"unavailable_regions":0,"unreported_regions":0,"holes":0,
                          "levels":[{"name":"store","domains":30,"survives":1,"risks":[],
-                         "unlabeled_store_ids":[]}]}""")
+                         "unlabeled_store_ids":[]}]}\
+                        """)
                 .on(API + "config/schedule", 200, "{}")
                 .on(API + "schedulers", 200, "[]");
     }

@@ -66,15 +66,14 @@ class UnusualRequestsTest {
         String create = "POST /pd/api/v2/keyspaces";
         pd.on(create, split, 200, "{\"id\":1}");
         Thread store =
-                new Thread(
-                        () -> {
-                            try {
-                                Thread.sleep(1_000);
-                            } catch (InterruptedException e) {
-                                Thread.currentThread().interrupt();
-                            }
-                            split.countDown();
-                        });
+                new Thread(() -> {
+                    try {
+                        Thread.sleep(1_000);
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                    split.countDown();
+                });
         store.start();
         Map<String, String> env = Map.of("PDCTL_TIMEOUT", "100ms", "PD_ADDR", pd.url());
 

@@ -157,11 +157,10 @@ final class CommandLineReader {
         String flag = equals < 0 ? word : word.substring(0, equals);
         Set<String> known = new TreeSet<>();
         ConfigSchema.options()
-                .forEach(
-                        key -> {
-                            known.add("--" + key.name());
-                            key.aliases().forEach(alias -> known.add("--" + alias));
-                        });
+                .forEach(key -> {
+                    known.add("--" + key.name());
+                    key.aliases().forEach(alias -> known.add("--" + alias));
+                });
         known.add("--help");
         known.add("--version");
         return "unknown flag " + flag + Suggestion.of(flag, known);

@@ -132,7 +132,7 @@ public final class ConfigFile {
             characters += key.length();
             if (characters > EXPANDED_CHARS_MAX) {
                 throw new ConfigValueException(
-                        "configuration file %s has more than 8 MiB of keys; shorten its section names"
+                        "configuration file %s has over 8 MiB of keys; shorten its section names"
                                 .formatted(file));
             }
             if (value.isObject()) {
@@ -173,10 +173,8 @@ public final class ConfigFile {
         }
         Map<String, Object> fields = new LinkedHashMap<>();
         value.properties()
-                .forEach(
-                        field ->
-                                fields.put(
-                                        field.getKey(), toJava(field.getValue(), depthLeft - 1)));
+                .forEach(field ->
+                        fields.put(field.getKey(), toJava(field.getValue(), depthLeft - 1)));
         return fields;
     }
 

@@ -188,10 +188,9 @@ public final class ConfigLoader {
                 message.contains("@")
                         ? QUOTED_INPUT
                                 .matcher(message)
-                                .replaceAll(
-                                        input ->
-                                                Matcher.quoteReplacement(
-                                                        Secrets.hideInValue(input.group())))
+                                .replaceAll(input ->
+                                        Matcher.quoteReplacement(
+                                                Secrets.hideInValue(input.group())))
                         : message;
         return UNPRINTABLE
                 .matcher(safe)

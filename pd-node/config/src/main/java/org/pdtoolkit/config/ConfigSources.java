@@ -185,26 +185,24 @@ final class ConfigSources {
         ConfigSchema.options().forEach(option -> known.put(option.environmentName(), option));
         ConfigLayer source = new ConfigLayer();
         new TreeMap<>(environment)
-                .forEach(
-                        (variable, text) -> {
-                            ConfigKey<?> option = known.get(variable);
-                            if (option != null) {
-                                source.add(option, text, variable);
-                            } else if (DEFAULT_VARIABLES.containsKey(variable)) {
-                                defaultVariables.add(
-                                        DEFAULT_VARIABLES.get(variable), text, variable);
-                            } else if (variable.startsWith(ENVIRONMENT_PREFIX)
-                                    && !LAUNCHER_VARIABLES.contains(variable)) {
-                                reportUnknown(
-                                        "environment variable "
-                                                + variable
-                                                + Suggestion.of(variable, known.keySet()),
-                                        variable.matches(SERVICE_VARIABLE)
-                                                ? ""
-                                                : variable.substring(ENVIRONMENT_PREFIX.length()),
-                                        text);
-                            }
-                        });
+                .forEach((variable, text) -> {
+                    ConfigKey<?> option = known.get(variable);
+                    if (option != null) {
+                        source.add(option, text, variable);
+                    } else if (DEFAULT_VARIABLES.containsKey(variable)) {
+                        defaultVariables.add(DEFAULT_VARIABLES.get(variable), text, variable);
+                    } else if (variable.startsWith(ENVIRONMENT_PREFIX)
+                            && !LAUNCHER_VARIABLES.contains(variable)) {
+                        reportUnknown(
+                                "environment variable "
+                                        + variable
+                                        + Suggestion.of(variable, known.keySet()),
+                                variable.matches(SERVICE_VARIABLE)
+                                        ? ""
+                                        : variable.substring(ENVIRONMENT_PREFIX.length()),
+                                text);
+                    }
+                });
         addLayer(source);
     }
 
@@ -247,26 +245,23 @@ final class ConfigSources {
         try {
             ConfigFile.Content file = ConfigFile.read(ConfigSchema.CONFIG.parse(name));
             file.values()
-                    .forEach(
-                            (key, value) -> {
-                                if (UnimplementedOptions.isClusterSetting(key)
-                                        && !Restrictions.isMeantBy(key)) {
-                                    clusterSettings.put(key, ConfigFile.toJava(value));
-                                } else {
-                                    content.put(key, ConfigFile.text(value));
-                                }
-                            });
+                    .forEach((key, value) -> {
+                        if (UnimplementedOptions.isClusterSetting(key)
+                                && !Restrictions.isMeantBy(key)) {
+                            clusterSettings.put(key, ConfigFile.toJava(value));
+                        } else {
+                            content.put(key, ConfigFile.text(value));
+                        }
+                    });
             yaml = file.yaml();
         } catch (ConfigValueException e) {
             problems.add(origin(ConfigSchema.CONFIG) + ": " + e.getMessage());
             return;
         }
         if (!yaml) {
-            ZERO_IS_DEFAULT.forEach(
-                    key ->
-                            content.computeIfPresent(
-                                    key,
-                                    (same, text) -> text.matches("0(ms|s|m|h)?") ? null : text));
+            ZERO_IS_DEFAULT.forEach(key ->
+                    content.computeIfPresent(
+                            key, (same, text) -> text.matches("0(ms|s|m|h)?") ? null : text));
         }
         for (String[] keys : UnimplementedOptions.PD_DEPRECATED_KEYS) {
             if (content.containsKey(keys[1]) && content.remove(keys[0]) != null) {
@@ -355,28 +350,23 @@ final class ConfigSources {
 
     private void reportRemainingFileKeys(Map<String, String> content, String file) {
         Map<String, List<String>> ignored = new TreeMap<>();
-        content.forEach(
-                (key, text) -> {
-                    Optional<Effect> effect = UnimplementedOptions.ofFileKey(key);
-                    if (key.startsWith(LABEL_PREFIX) && !Restrictions.isNamedBy(key)) {
-                        labels.put(key.substring(LABEL_PREFIX.length()), text);
-                    } else if (effect.isEmpty() || Restrictions.isNamedBy(key)) {
-                        reportUnknownKey(key, text, file);
-                    } else if (effect.get() == Effect.IGNORED) {
-                        int dot = key.indexOf('.');
-                        String table = dot < 0 ? "" : "[" + key.substring(0, dot) + "] ";
-                        ignored.computeIfAbsent(table, t -> new ArrayList<>())
-                                .add(key.substring(dot + 1));
-                    } else if (!UnimplementedOptions.isOff(key, text)) {
-                        reportUnsupported(key, key + " in " + file, text);
-                    }
-                });
-        ignored.forEach(
-                (table, keys) ->
-                        warnings.add(
-                                table
-                                        + "ignored because not implemented: "
-                                        + String.join(", ", keys)));
+        content.forEach((key, text) -> {
+            Optional<Effect> effect = UnimplementedOptions.ofFileKey(key);
+            if (key.startsWith(LABEL_PREFIX) && !Restrictions.isNamedBy(key)) {
+                labels.put(key.substring(LABEL_PREFIX.length()), text);
+            } else if (effect.isEmpty() || Restrictions.isNamedBy(key)) {
+                reportUnknownKey(key, text, file);
+            } else if (effect.get() == Effect.IGNORED) {
+                int dot = key.indexOf('.');
+                String table = dot < 0 ? "" : "[" + key.substring(0, dot) + "] ";
+                ignored.computeIfAbsent(table, t -> new ArrayList<>()).add(key.substring(dot + 1));
+            } else if (!UnimplementedOptions.isOff(key, text)) {
+                reportUnsupported(key, key + " in " + file, text);
+            }
+        });
+        ignored.forEach((table, keys) ->
+                warnings.add(
+                        table + "ignored because not implemented: " + String.join(", ", keys)));
     }
 
     /** Refuses a known section or option of the wrong shape, whose settings would be lost. */
@@ -424,12 +414,11 @@ final class ConfigSources {
         Set<String> known = new LinkedHashSet<>();
         ConfigSchema.options().forEach(option -> known.addAll(option.fileKeys()));
         UnimplementedOptions.pdTables()
-                .forEach(
-                        (table, keys) ->
-                                keys.stream()
-                                        .filter(key -> !key.equals("*"))
-                                        .map(key -> table.isEmpty() ? key : table + "." + key)
-                                        .forEach(known::add));
+                .forEach((table, keys) ->
+                        keys.stream()
+                                .filter(key -> !key.equals("*"))
+                                .map(key -> table.isEmpty() ? key : table + "." + key)
+                                .forEach(known::add));
         return known;
     }
 }

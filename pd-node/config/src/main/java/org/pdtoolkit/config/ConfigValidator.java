@@ -117,14 +117,13 @@ final class ConfigValidator {
             }
         }
         config.metricsAddr()
-                .ifPresent(
-                        address ->
-                                warnings.add(
-                                        "metrics-addr is ignored: metrics are served at"
-                                                + " /metrics on the client port, and pushing them"
-                                                + " to "
-                                                + address
-                                                + " is not supported yet"));
+                .ifPresent(address ->
+                        warnings.add(
+                                "metrics-addr is ignored: metrics are served at"
+                                        + " /metrics on the client port, and pushing them"
+                                        + " to "
+                                        + address
+                                        + " is not supported yet"));
         if (allParsed(
                 ConfigSchema.NAME,
                 ConfigSchema.DATA_DIR,
@@ -325,19 +324,18 @@ final class ConfigValidator {
 
     private void logFile() {
         config.logFile()
-                .ifPresent(
-                        file -> {
-                            Path data = config.dataDir().toAbsolutePath().normalize();
-                            Path directory = file.toAbsolutePath().normalize().getParent();
-                            if (directory != null && directory.startsWith(data)) {
-                                problems.add(
-                                        "log directory shouldn't be the subdirectory of data"
-                                                + " directory: "
-                                                + file
-                                                + " is in "
-                                                + config.dataDir());
-                            }
-                        });
+                .ifPresent(file -> {
+                    Path data = config.dataDir().toAbsolutePath().normalize();
+                    Path directory = file.toAbsolutePath().normalize().getParent();
+                    if (directory != null && directory.startsWith(data)) {
+                        problems.add(
+                                "log directory shouldn't be the subdirectory of data"
+                                        + " directory: "
+                                        + file
+                                        + " is in "
+                                        + config.dataDir());
+                    }
+                });
     }
 
     /**

@@ -176,13 +176,11 @@ public final class NodeConfig {
                         .map(d -> new Srv(d, find(ConfigSchema.DISCOVERY_SRV_NAME)));
         Optional<DiscoverySettings> tokenUrl =
                 find(ConfigSchema.DISCOVERY)
-                        .map(
-                                url ->
-                                        new TokenUrl(
-                                                url,
-                                                find(ConfigSchema.DISCOVERY_PROXY),
-                                                get(ConfigSchema.DISCOVERY_FALLBACK)
-                                                        .equals("proxy")));
+                        .map(url ->
+                                new TokenUrl(
+                                        url,
+                                        find(ConfigSchema.DISCOVERY_PROXY),
+                                        get(ConfigSchema.DISCOVERY_FALLBACK).equals("proxy")));
         return find(ConfigSchema.DISCOVERY_ENDPOINTS)
                 .map(this::registry)
                 .or(() -> srv)
@@ -214,14 +212,12 @@ public final class NodeConfig {
     private Optional<Login> discoveryLogin() {
         Optional<String> password = find(ConfigSchema.DISCOVERY_PASSWORD);
         return find(ConfigSchema.DISCOVERY_USER)
-                .map(
-                        user -> {
-                            int colon = password.isPresent() ? -1 : user.indexOf(':');
-                            return colon < 0
-                                    ? new Login(user, password.orElse(""))
-                                    : new Login(
-                                            user.substring(0, colon), user.substring(colon + 1));
-                        });
+                .map(user -> {
+                    int colon = password.isPresent() ? -1 : user.indexOf(':');
+                    return colon < 0
+                            ? new Login(user, password.orElse(""))
+                            : new Login(user.substring(0, colon), user.substring(colon + 1));
+                });
     }
 
     /** Returns {@code new} or {@code existing}. Only a member without data uses this value. */
@@ -585,12 +581,11 @@ public final class NodeConfig {
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
-        values.forEach(
-                (option, value) ->
-                        text.append(option)
-                                .append('=')
-                                .append(option.secret() ? "***" : value)
-                                .append('\n'));
+        values.forEach((option, value) ->
+                text.append(option)
+                        .append('=')
+                        .append(option.secret() ? "***" : value)
+                        .append('\n'));
         return text.toString();
     }
 }

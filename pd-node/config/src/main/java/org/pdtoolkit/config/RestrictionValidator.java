@@ -35,13 +35,9 @@ final class RestrictionValidator {
     private void checkClients() {
         if (config.security().caCert().isEmpty()) {
             firstSet(Restrictions.ON_CLIENTS)
-                    .or(
-                            () ->
-                                    firstSet(List.of(TlsKeys.CERT_ALLOWED_CN))
-                                            .filter(
-                                                    option ->
-                                                            !TlsSettings.clientNames(config)
-                                                                    .isEmpty()))
+                    .or(() ->
+                            firstSet(List.of(TlsKeys.CERT_ALLOWED_CN))
+                                    .filter(option -> !TlsSettings.clientNames(config).isEmpty()))
                     .ifPresent(this::refuseWithoutCa);
         } else if (!TlsSettings.allowsRemotePlaintext(config)) {
             for (ConfigKey<List<URI>> urls :
@@ -101,14 +97,10 @@ final class RestrictionValidator {
 
     private Optional<ConfigKey<?>> firstSet(List<ConfigKey<?>> options) {
         return options.stream()
-                .filter(
-                        option ->
-                                config.find(option)
-                                        .filter(
-                                                value ->
-                                                        !value.equals(false)
-                                                                && !value.equals(List.of()))
-                                        .isPresent())
+                .filter(option ->
+                        config.find(option)
+                                .filter(value -> !value.equals(false) && !value.equals(List.of()))
+                                .isPresent())
                 .findFirst();
     }
 
@@ -131,17 +123,12 @@ final class RestrictionValidator {
         urls.stream()
                 .filter(url -> !isLoopback(url))
                 .findFirst()
-                .ifPresent(
-                        url ->
-                                problems.add(
-                                        ("%s requires certificates, but other hosts could"
-                                                        + " use %s %s without one:"
-                                                        + " use https or a loopback address, or %s")
-                                                .formatted(
-                                                        spelling.apply(cause),
-                                                        option,
-                                                        url,
-                                                        otherwise)));
+                .ifPresent(url ->
+                        problems.add(
+                                ("%s requires certificates, but other hosts could"
+                                                + " use %s %s without one:"
+                                                + " use https or a loopback address, or %s")
+                                        .formatted(spelling.apply(cause), option, url, otherwise)));
     }
 
     private static boolean isLoopback(URI url) {

@@ -59,10 +59,8 @@ final class Restrictions {
     /** Returns whether a file key, in whatever table, has the exact name of a restriction. */
     static boolean isNamedBy(String key) {
         return ALL.stream()
-                .flatMap(
-                        option ->
-                                Stream.concat(
-                                        option.fileKeys().stream(), option.aliases().stream()))
+                .flatMap(option ->
+                        Stream.concat(option.fileKeys().stream(), option.aliases().stream()))
                 .anyMatch(name -> key.endsWith("." + name.replaceFirst("^security\\.", "")));
     }
 

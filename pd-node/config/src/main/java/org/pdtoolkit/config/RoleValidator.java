@@ -90,13 +90,12 @@ final class RoleValidator {
                         .orElse(List.of());
         certificates(RoleKeys.ROWS)
                 .filter(name -> !allowed.isEmpty() && !allowed.contains(name))
-                .forEach(
-                        name ->
-                                warnings.add(
-                                        "cert:"
-                                                + name
-                                                + " has a role but cannot connect: add it to the"
-                                                + " allowed common names of clients"));
+                .forEach(name ->
+                        warnings.add(
+                                "cert:"
+                                        + name
+                                        + " has a role but cannot connect: add it to the"
+                                        + " allowed common names of clients"));
         if (grantees(RoleKeys.STORE).isEmpty()) {
             warnings.add("role-store is empty, so TiKV and TiDB will be denied");
         }
@@ -105,14 +104,13 @@ final class RoleValidator {
     private void checkWithoutCertificates() {
         certificates(RoleKeys.ROWS)
                 .findFirst()
-                .ifPresent(
-                        name ->
-                                problems.add(
-                                        "cert:"
-                                                + name
-                                                + " has a role, but clients present no"
-                                                + " certificates: use https client-urls and set"
-                                                + " cacert"));
+                .ifPresent(name ->
+                        problems.add(
+                                "cert:"
+                                        + name
+                                        + " has a role, but clients present no"
+                                        + " certificates: use https client-urls and set"
+                                        + " cacert"));
         if (!grantees(RoleKeys.STORE).contains(RoleKeys.ANYONE)
                 && !grantees(RoleKeys.ADMIN).contains(RoleKeys.ANYONE)) {
             warnings.add(
@@ -152,14 +150,13 @@ final class RoleValidator {
         }
         certificates(LIMITED)
                 .filter(allowed::contains)
-                .forEach(
-                        name ->
-                                problems.add(
-                                        "cert:"
-                                                + name
-                                                + " could bypass its role through the peer"
-                                                + " port: set peer-cert-allowed-cn to the"
-                                                + " members' names only"));
+                .forEach(name ->
+                        problems.add(
+                                "cert:"
+                                        + name
+                                        + " could bypass its role through the peer"
+                                        + " port: set peer-cert-allowed-cn to the"
+                                        + " members' names only"));
     }
 
     private boolean sharesCa(TlsFiles peers) {

@@ -68,21 +68,18 @@ public final class TlsSettings {
      */
     public static Optional<OwnCertificate> clientCertificate(NodeConfig config) {
         return clientPort(config)
-                .map(
-                        files ->
-                                new OwnCertificate(
-                                        files,
-                                        secureHosts(config.advertiseClientUrls()),
-                                        !config.etcdOnly()));
+                .map(files ->
+                        new OwnCertificate(
+                                files,
+                                secureHosts(config.advertiseClientUrls()),
+                                !config.etcdOnly()));
     }
 
     /** Returns the certificate of the peer port. */
     public static Optional<OwnCertificate> peerCertificate(NodeConfig config) {
         return peers(config)
-                .map(
-                        files ->
-                                new OwnCertificate(
-                                        files, secureHosts(config.advertisePeerUrls()), true));
+                .map(files ->
+                        new OwnCertificate(files, secureHosts(config.advertisePeerUrls()), true));
     }
 
     /**
@@ -144,13 +141,8 @@ public final class TlsSettings {
 
     private static Optional<TlsFiles> files(NodeConfig.Security files, TlsRules rules) {
         return files.cert()
-                .flatMap(
-                        cert ->
-                                files.key()
-                                        .map(
-                                                key ->
-                                                        new TlsFiles(
-                                                                cert, key, files.caCert(), rules)));
+                .flatMap(cert ->
+                        files.key().map(key -> new TlsFiles(cert, key, files.caCert(), rules)));
     }
 
     private static TlsRules rules(
@@ -178,10 +170,9 @@ public final class TlsSettings {
                         .map(ConfigType.TLS_VERSIONS::indexOf)
                         .orElse(ConfigType.TLS_VERSIONS.size() - 1);
         return ConfigType.TLS_VERSIONS.stream()
-                .filter(
-                        v ->
-                                ConfigType.TLS_VERSIONS.indexOf(v) >= oldest
-                                        && ConfigType.TLS_VERSIONS.indexOf(v) <= newest)
+                .filter(v ->
+                        ConfigType.TLS_VERSIONS.indexOf(v) >= oldest
+                                && ConfigType.TLS_VERSIONS.indexOf(v) <= newest)
                 .map(v -> v.replace("TLS", "TLSv"))
                 .sorted(Comparator.reverseOrder())
                 .toList();

@@ -236,9 +236,8 @@ public final class UnimplementedOptions {
     /** Returns the ignored keys of pd-server's file by TOML table, with tables and keys sorted. */
     static Map<String, List<String>> pdTables() {
         Map<String, List<String>> tables = new TreeMap<>();
-        PD_KEYS.forEach(
-                (table, keys) ->
-                        tables.put(table, List.of(keys.split(" ")).stream().sorted().toList()));
+        PD_KEYS.forEach((table, keys) ->
+                tables.put(table, List.of(keys.split(" ")).stream().sorted().toList()));
         return tables;
     }
 

@@ -196,13 +196,13 @@ class ConfigCompatibilityTest {
             useHeadersInDisplayName = true,
             delimiter = '|',
             textBlock =
-                    """
-                    ONE                | VALUE              | OTHER                     | ITS
-                    listen-client-urls | http://127.0.0.1:1 | client-urls               | http://127.0.0.1:2
-                    heartbeat-interval | 100                | tick-interval             | 200ms
-                    pre-vote           | true               | enable-prevote            | false
-                    max-learners       | 1                  | experimental-max-learners | 2
-                    """)
+"""
+ONE                | VALUE              | OTHER                     | ITS
+listen-client-urls | http://127.0.0.1:1 | client-urls               | http://127.0.0.1:2
+heartbeat-interval | 100                | tick-interval             | 200ms
+pre-vote           | true               | enable-prevote            | false
+max-learners       | 1                  | experimental-max-learners | 2
+""")
     void spellingsThatContradictEachOtherAreRefusedFromEverySource(
             String one, String value, String other, String otherValue) {
         String flags = refusal(Map.of(), "--" + one + "=" + value, "--" + other + "=" + otherValue);

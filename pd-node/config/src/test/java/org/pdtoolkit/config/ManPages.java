@@ -146,7 +146,7 @@ final class ManPages {
                         + " backends.");
         item(
                 "\\fBJAVA_HOME",
-                "The JDK to use, 17 or later. Default: the packaged runtime if there is one,"
+                "The JDK to use, 25 or later. Default: the packaged runtime if there is one,"
                         + " otherwise the java on the PATH.");
     }
 
@@ -226,14 +226,11 @@ final class ManPages {
         page.section("PD-SERVER'S OTHER KEYS");
         page.text("These keys are ignored with a warning:");
         UnimplementedOptions.pdTables()
-                .forEach(
-                        (table, keys) -> {
-                            page.item(
-                                    table.isEmpty() ? "top level" : "[" + escape(table) + "]",
-                                    keys.contains("*")
-                                            ? "any key"
-                                            : escape(String.join(", ", keys)));
-                        });
+                .forEach((table, keys) -> {
+                    page.item(
+                            table.isEmpty() ? "top level" : "[" + escape(table) + "]",
+                            keys.contains("*") ? "any key" : escape(String.join(", ", keys)));
+                });
         page.text(
                 "Encryption at rest is not supported:"
                         + " security.encryption.data\\-encryption\\-method is rejected unless it"
@@ -328,11 +325,10 @@ final class ManPages {
         text.append(
                 "# PD's tables, such as [replication] and [schedule], may be added: they are\n");
         text.append("# the initial settings of a new cluster.\n");
-        tables.forEach(
-                (table, lines) -> {
-                    text.append('\n').append(table.isEmpty() ? "" : "[" + table + "]\n");
-                    lines.forEach(line -> text.append(line).append('\n'));
-                });
+        tables.forEach((table, lines) -> {
+            text.append('\n').append(table.isEmpty() ? "" : "[" + table + "]\n");
+            lines.forEach(line -> text.append(line).append('\n'));
+        });
         return text.toString();
     }
 

@@ -43,11 +43,8 @@ final class HistoryCompaction {
                             machine.compactRevision(),
                             quota.usage(),
                             quota.hasCompactableHistory())
-                    .ifPresent(
-                            revision ->
-                                    compact(
-                                            revision,
-                                            "history compacted early to stay within the quota"));
+                    .ifPresent(revision ->
+                            compact(revision, "history compacted early to stay within the quota"));
         }
     }
 

@@ -170,13 +170,12 @@ final class MemberPublisher {
             return;
         }
         kv.barrier()
-                .whenComplete(
-                        (done, failure) -> {
-                            publishing.set(false);
-                            if (failure == null && ready.complete(null)) {
-                                LOG.info("ready to serve client requests");
-                            }
-                        });
+                .whenComplete((done, failure) -> {
+                    publishing.set(false);
+                    if (failure == null && ready.complete(null)) {
+                        LOG.info("ready to serve client requests");
+                    }
+                });
     }
 
     /**

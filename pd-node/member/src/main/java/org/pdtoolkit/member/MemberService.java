@@ -85,16 +85,15 @@ final class MemberService implements MemberChanges {
      */
     private List<Member> listed() {
         return membership.members().stream()
-                .map(
-                        member ->
-                                member.id() == self
-                                        ? new Member(
-                                                self,
-                                                options.name(),
-                                                member.peerUrls(),
-                                                options.advertiseClientUrls(),
-                                                member.learner())
-                                        : member)
+                .map(member ->
+                        member.id() == self
+                                ? new Member(
+                                        self,
+                                        options.name(),
+                                        member.peerUrls(),
+                                        options.advertiseClientUrls(),
+                                        member.learner())
+                                : member)
                 .toList();
     }
 
@@ -215,11 +214,10 @@ final class MemberService implements MemberChanges {
         }
         Member before = membership.find(id);
         return hasQuorumWithout(id)
-                .thenCompose(
-                        quorum ->
-                                quorum
-                                        ? change(ChangeType.REMOVE_NODE, id, null)
-                                        : refused(KvError.UNHEALTHY))
+                .thenCompose(quorum ->
+                        quorum
+                                ? change(ChangeType.REMOVE_NODE, id, null)
+                                : refused(KvError.UNHEALTHY))
                 .thenApply(changed -> new Changed(before, changed.members()));
     }
 
@@ -266,11 +264,10 @@ final class MemberService implements MemberChanges {
         }
         // Before retrying, use a read barrier to wait until there is a leader again.
         return kv.barrier()
-                .exceptionallyCompose(
-                        none ->
-                                state.softState().leader() == 0
-                                        ? refused(KvError.NO_LEADER)
-                                        : CompletableFuture.failedFuture(none))
+                .exceptionallyCompose(none ->
+                        state.softState().leader() == 0
+                                ? refused(KvError.NO_LEADER)
+                                : CompletableFuture.failedFuture(none))
                 .thenCompose(done -> promote(id, deadlineNanos));
     }
 
@@ -286,13 +283,12 @@ final class MemberService implements MemberChanges {
     CompletableFuture<Changed> promoteLocally(long id) {
         return consensus
                 .caughtUp(id)
-                .thenCompose(
-                        ready -> {
-                            KvError refusal = checkPromote(id);
-                            return refusal == null
-                                    ? change(ChangeType.ADD_NODE, id, null)
-                                    : refused(refusal);
-                        });
+                .thenCompose(ready -> {
+                    KvError refusal = checkPromote(id);
+                    return refusal == null
+                            ? change(ChangeType.ADD_NODE, id, null)
+                            : refused(refusal);
+                });
     }
 
     private CompletableFuture<Changed> change(ChangeType type, long id, Member member) {

@@ -406,11 +406,10 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     private void revokeExpired() {
-        parts.apply.offer(
-                () -> {
-                    long term = parts.apply.leasesTerm();
-                    parts.apply.expiredLeases().forEach(id -> parts.kv.revokeExpired(id, term));
-                });
+        parts.apply.offer(() -> {
+            long term = parts.apply.leasesTerm();
+            parts.apply.expiredLeases().forEach(id -> parts.kv.revokeExpired(id, term));
+        });
     }
 
     private void compactHistory() {

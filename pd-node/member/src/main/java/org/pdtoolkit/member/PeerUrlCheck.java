@@ -82,29 +82,27 @@ final class PeerUrlCheck {
         updating = true;
         // While the log is replayed, the local list can be that of an earlier, smaller cluster.
         changes.list(true)
-                .thenCompose(
-                        current ->
-                                isSoleVoter(changes.peers())
-                                        ? changes.update(self, configured)
-                                        : CompletableFuture.completedFuture(null))
-                .whenComplete(
-                        (changed, failure) -> {
-                            if (changed != null) {
-                                LOG.info(
-                                        "updated the peer URLs of the only voter: from={} to={}",
-                                        member.peerUrls(),
-                                        configured);
-                            } else if (failure != null
-                                    && KvException.unwrapped(failure) instanceof KvException refused
-                                    && refused.error() == KvError.PEER_URL_EXISTS) {
-                                mayCorrect = false;
-                                LOG.warn(
-                                        "cannot store the peer URLs {}: a learner has them; remove"
-                                                + " it with 'pdctl member delete'",
-                                        configured);
-                            }
-                            updating = false;
-                        });
+                .thenCompose(current ->
+                        isSoleVoter(changes.peers())
+                                ? changes.update(self, configured)
+                                : CompletableFuture.completedFuture(null))
+                .whenComplete((changed, failure) -> {
+                    if (changed != null) {
+                        LOG.info(
+                                "updated the peer URLs of the only voter: from={} to={}",
+                                member.peerUrls(),
+                                configured);
+                    } else if (failure != null
+                            && KvException.unwrapped(failure) instanceof KvException refused
+                            && refused.error() == KvError.PEER_URL_EXISTS) {
+                        mayCorrect = false;
+                        LOG.warn(
+                                "cannot store the peer URLs {}: a learner has them; remove"
+                                        + " it with 'pdctl member delete'",
+                                configured);
+                    }
+                    updating = false;
+                });
     }
 
     static String warning(Member member, List<String> configured) {

@@ -92,18 +92,16 @@ final class SelfPromotion {
         }
         requesting = true;
         changes.list(true)
-                .thenCompose(
-                        current ->
-                                namesake(member, current).isPresent()
-                                        ? CompletableFuture.completedFuture(null)
-                                        : changes.promote(self))
-                .whenComplete(
-                        (changed, failure) -> {
-                            if (failure != null) {
-                                logWaiting(KvException.unwrapped(failure).getMessage());
-                            }
-                            requesting = false;
-                        });
+                .thenCompose(current ->
+                        namesake(member, current).isPresent()
+                                ? CompletableFuture.completedFuture(null)
+                                : changes.promote(self))
+                .whenComplete((changed, failure) -> {
+                    if (failure != null) {
+                        logWaiting(KvException.unwrapped(failure).getMessage());
+                    }
+                    requesting = false;
+                });
     }
 
     private Member own(List<Member> members) {
@@ -123,10 +121,9 @@ final class SelfPromotion {
             return Optional.of("no connection in both directions with " + unlinked);
         }
         return namesake(member, peers.stream().map(PeerStatus::member).toList())
-                .map(
-                        other ->
-                                "member %x has the same name; restart with another --name"
-                                        .formatted(other.id()));
+                .map(other ->
+                        "member %x has the same name; restart with another --name"
+                                .formatted(other.id()));
     }
 
     /** Returns the member with a better claim to the name, if two joined with it at once. */

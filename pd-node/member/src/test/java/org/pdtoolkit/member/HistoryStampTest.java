@@ -55,38 +55,38 @@ class HistoryStampTest {
             delimiter = '|',
             textBlock =
                     """
-            empty          | empty          | accepts
-            empty          | first          | accepts
-            empty          | upgraded       | accepts
-            empty          | pending        | refuses
-            empty          | restored       | refuses
-            empty          | forced         | refuses
-            joining        | restored       | accepts
-            joining        | forced         | accepts
-            lost-term-2    | first          | refuses
-            lost-term-3    | first          | accepts
-            first          | first          | accepts
-            unrelated      | first          | refuses
-            first          | upgraded       | accepts
-            first          | other-upgraded | refuses
-            forced         | upgraded       | refuses
-            pending        | first          | refuses
-            pending        | pending        | accepts
-            pending        | restored       | accepts
-            pending        | other-file     | refuses
-            other-file     | restored       | refuses
-            restored       | other-upgraded | refuses
-            restored       | first          | supersedes
-            restored       | unrelated      | refuses
-            restored-again | restored       | supersedes
-            restored-again | forced         | supersedes
-            old-backup     | upgraded       | supersedes
-            old-backup     | other-upgraded | refuses
-            forced         | first          | supersedes
-            forced-twice   | first          | supersedes
-            forced-too     | forced         | refuses
-            upgraded       | other-upgraded | refuses
-            """)
+                    empty          | empty          | accepts
+                    empty          | first          | accepts
+                    empty          | upgraded       | accepts
+                    empty          | pending        | refuses
+                    empty          | restored       | refuses
+                    empty          | forced         | refuses
+                    joining        | restored       | accepts
+                    joining        | forced         | accepts
+                    lost-term-2    | first          | refuses
+                    lost-term-3    | first          | accepts
+                    first          | first          | accepts
+                    unrelated      | first          | refuses
+                    first          | upgraded       | accepts
+                    first          | other-upgraded | refuses
+                    forced         | upgraded       | refuses
+                    pending        | first          | refuses
+                    pending        | pending        | accepts
+                    pending        | restored       | accepts
+                    pending        | other-file     | refuses
+                    other-file     | restored       | refuses
+                    restored       | other-upgraded | refuses
+                    restored       | first          | supersedes
+                    restored       | unrelated      | refuses
+                    restored-again | restored       | supersedes
+                    restored-again | forced         | supersedes
+                    old-backup     | upgraded       | supersedes
+                    old-backup     | other-upgraded | refuses
+                    forced         | first          | supersedes
+                    forced-twice   | first          | supersedes
+                    forced-too     | forced         | refuses
+                    upgraded       | other-upgraded | refuses
+                    """)
     void comparesBothWays(String left, String right, String relation) {
         HistoryStamp one = STAMPS.get(left);
         HistoryStamp other = STAMPS.get(right);

@@ -143,11 +143,10 @@ class NodeRestartTest {
     @Test
     void aMemberThatLostItsDataIsRefused() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory)) {
-            cluster.await(
-                    () ->
-                            cluster.nodes().stream()
-                                    .flatMap(n -> n.consensus().members().stream())
-                                    .noneMatch(m -> m.clientUrls().isEmpty()));
+            cluster.await(() ->
+                    cluster.nodes().stream()
+                            .flatMap(n -> n.consensus().members().stream())
+                            .noneMatch(m -> m.clientUrls().isEmpty()));
             String name = cluster.nameOf(cluster.followers().get(0));
             String id = Long.toHexString(cluster.node(name).consensus().memberId());
             cluster.stop(name);
@@ -166,11 +165,10 @@ class NodeRestartTest {
     @Test
     void aMemberThatLostItsDataStopsWhenOneThatKnowsItComesLater() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory)) {
-            cluster.await(
-                    () ->
-                            cluster.nodes().stream()
-                                    .flatMap(n -> n.consensus().members().stream())
-                                    .noneMatch(m -> m.clientUrls().isEmpty()));
+            cluster.await(() ->
+                    cluster.nodes().stream()
+                            .flatMap(n -> n.consensus().members().stream())
+                            .noneMatch(m -> m.clientUrls().isEmpty()));
             List.of("m1", "m2", "m3").forEach(cluster::stop);
             delete(cluster.dataDir("m1"));
             cluster.start("m1"); // starts because no peer is up to detect the data loss

@@ -156,11 +156,10 @@ class NodeRuntimeTest {
     @Test
     void membersTellEachOtherTheirNamesAndClientUrls() throws Exception {
         try (TestCluster cluster = TestCluster.started(directory)) {
-            cluster.await(
-                    () ->
-                            cluster.nodes().stream()
-                                    .flatMap(n -> n.consensus().members().stream())
-                                    .noneMatch(m -> m.clientUrls().isEmpty()));
+            cluster.await(() ->
+                    cluster.nodes().stream()
+                            .flatMap(n -> n.consensus().members().stream())
+                            .noneMatch(m -> m.clientUrls().isEmpty()));
             List<Member> members = cluster.nodes().get(0).consensus().members();
             assertEquals(3, members.size());
             for (NodeRuntime node : cluster.nodes()) {

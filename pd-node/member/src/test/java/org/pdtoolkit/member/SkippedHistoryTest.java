@@ -36,10 +36,8 @@ class SkippedHistoryTest {
             cluster.startAll();
             History derived = cluster.node("m3").history();
             assertEquals(History.Origin.UPGRADE, derived.origin());
-            cluster.await(
-                    () ->
-                            cluster.nodes().stream()
-                                    .allMatch(node -> node.history().equals(derived)));
+            cluster.await(() ->
+                    cluster.nodes().stream().allMatch(node -> node.history().equals(derived)));
 
             NodeRuntime joined =
                     cluster.join(

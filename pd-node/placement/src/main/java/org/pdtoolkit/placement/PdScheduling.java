@@ -74,15 +74,14 @@ public interface PdScheduling {
     private void repeat(Function<Scheduling, Boolean> step, CompletableFuture<Void> done) {
         CompletableFuture<Boolean> unused =
                 query(step)
-                        .whenComplete(
-                                (more, failure) -> {
-                                    if (failure != null) {
-                                        done.completeExceptionally(failure);
-                                    } else if (more) {
-                                        repeat(step, done);
-                                    } else {
-                                        done.complete(null);
-                                    }
-                                });
+                        .whenComplete((more, failure) -> {
+                            if (failure != null) {
+                                done.completeExceptionally(failure);
+                            } else if (more) {
+                                repeat(step, done);
+                            } else {
+                                done.complete(null);
+                            }
+                        });
     }
 }

@@ -46,13 +46,12 @@ public record Voting(long detectionMillis, List<Round> rounds, long omittedRound
     private static Round named(VoteRound round, long endNanos, LongFunction<String> names) {
         List<Vote> votes =
                 round.votes().stream()
-                        .map(
-                                vote ->
-                                        new Vote(
-                                                names.apply(vote.voter()),
-                                                vote.result().text(),
-                                                vote.result().reason(),
-                                                (endNanos - vote.nanos()) / NANOS_PER_MILLI))
+                        .map(vote ->
+                                new Vote(
+                                        names.apply(vote.voter()),
+                                        vote.result().text(),
+                                        vote.result().reason(),
+                                        (endNanos - vote.nanos()) / NANOS_PER_MILLI))
                         .toList();
         return new Round(
                 names.apply(round.candidate()),

@@ -193,7 +193,7 @@ final class Raft {
             case STORAGE_APPLY_RESP -> {
                 List<Entry> entries = message.entries();
                 if (!entries.isEmpty()) {
-                    long last = entries.get(entries.size() - 1).index();
+                    long last = entries.getLast().index();
                     appliedTo(last, Entry.encodedSize(entries));
                     leaderRole.reduceUncommitted(Entry.payloadSize(entries));
                 }

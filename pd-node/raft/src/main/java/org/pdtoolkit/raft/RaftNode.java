@@ -354,7 +354,7 @@ public final class RaftNode {
         raft.reads().clearReadStates();
         raft.log().acceptUnstable();
         if (!committed.isEmpty()) {
-            long last = committed.get(committed.size() - 1).index();
+            long last = committed.getLast().index();
             raft.log().acceptApplying(last, Entry.encodedSize(committed), !async);
         }
     }

@@ -27,7 +27,7 @@ class AsyncStorageTest {
     }
 
     private static Message answer(Message work) {
-        return work.responses().get(work.responses().size() - 1);
+        return work.responses().getLast();
     }
 
     @Test

@@ -96,10 +96,9 @@ final class Group {
 
     void cut(long a, long b) {
         loses =
-                loses.or(
-                        message ->
-                                (message.from() == a && message.to() == b)
-                                        || (message.from() == b && message.to() == a));
+                loses.or(message ->
+                        (message.from() == a && message.to() == b)
+                                || (message.from() == b && message.to() == a));
     }
 
     void heal() {

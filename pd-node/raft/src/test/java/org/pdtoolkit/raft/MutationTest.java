@@ -45,13 +45,10 @@ class MutationTest {
     @TestFactory
     Stream<DynamicTest> everyPlantedBugIsCaught() {
         return Mutant.all().stream()
-                .map(
-                        mutant ->
-                                DynamicTest.dynamicTest(
-                                        mutant.name(),
-                                        () ->
-                                                assertTimeoutPreemptively(
-                                                        LIMIT, () -> catches(mutant))));
+                .map(mutant ->
+                        DynamicTest.dynamicTest(
+                                mutant.name(),
+                                () -> assertTimeoutPreemptively(LIMIT, () -> catches(mutant))));
     }
 
     @Test

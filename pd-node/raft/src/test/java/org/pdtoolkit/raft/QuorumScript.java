@@ -62,13 +62,12 @@ final class QuorumScript {
 
     private String vote(TreeMap<Long, String> given) {
         return switch (new JointConfig(incoming, outgoing)
-                .voteResult(
-                        id ->
-                                switch (given.get(id)) {
-                                    case "y" -> Vote.GRANTED;
-                                    case "n" -> Vote.REJECTED;
-                                    default -> Vote.MISSING;
-                                })) {
+                .voteResult(id ->
+                        switch (given.get(id)) {
+                            case "y" -> Vote.GRANTED;
+                            case "n" -> Vote.REJECTED;
+                            default -> Vote.MISSING;
+                        })) {
             case WON -> "VoteWon\n";
             case LOST -> "VoteLost\n";
             case PENDING -> "VotePending\n";
@@ -77,12 +76,11 @@ final class QuorumScript {
 
     private String committed(TreeMap<Long, String> given) {
         TreeMap<Long, Long> indexes = new TreeMap<>();
-        given.forEach(
-                (id, text) -> {
-                    if (!text.equals(MISSING)) {
-                        indexes.put(id, Long.parseLong(text));
-                    }
-                });
+        given.forEach((id, text) -> {
+            if (!text.equals(MISSING)) {
+                indexes.put(id, Long.parseLong(text));
+            }
+        });
         AckedIndex acked = id -> indexes.getOrDefault(id, 0L);
         JointConfig config = new JointConfig(incoming, outgoing);
         long committed = config.committedIndex(acked);
@@ -106,17 +104,16 @@ final class QuorumScript {
                     committed,
                     new JointConfig(config.incoming(), config.incoming()).committedIndex(acked));
         }
-        indexes.forEach(
-                (lowered, index) -> {
-                    if (index < committed) {
-                        for (long value : new long[] {index - 1, 0}) {
-                            assertEquals(
-                                    committed,
-                                    config.committedIndex(
-                                            id -> id == lowered ? value : acked.ackedIndexOf(id)));
-                        }
-                    }
-                });
+        indexes.forEach((lowered, index) -> {
+            if (index < committed) {
+                for (long value : new long[] {index - 1, 0}) {
+                    assertEquals(
+                            committed,
+                            config.committedIndex(
+                                    id -> id == lowered ? value : acked.ackedIndexOf(id)));
+                }
+            }
+        });
     }
 
     /** Returns the highest index that a majority has acknowledged, by brute force. */

@@ -34,8 +34,7 @@ class ReadIndexTest {
             group.node(asked).readIndex(context(round));
             group.settle();
             List<ReadState> reads = group.member(asked).reads;
-            assertEquals(
-                    new ReadState(21 + 10 * round, context(round)), reads.get(reads.size() - 1));
+            assertEquals(new ReadState(21 + 10 * round, context(round)), reads.getLast());
         }
     }
 
@@ -112,7 +111,7 @@ class ReadIndexTest {
             solo.node.readIndex(context(5));
         }
         List<Message> beats = Solo.only(MessageType.HEARTBEAT, solo.drain());
-        answer(solo, 2, beats.get(beats.size() - 1).context());
+        answer(solo, 2, beats.getLast().context());
         solo.drain();
         assertEquals(3, solo.reads.size());
     }

@@ -23,7 +23,7 @@ class ScriptNode implements RaftStorage {
     }
 
     Snapshot lastSnapshot() {
-        return history.get(history.size() - 1);
+        return history.getLast();
     }
 
     void persist(HardState hardState, List<Entry> entries, Snapshot snapshot) {

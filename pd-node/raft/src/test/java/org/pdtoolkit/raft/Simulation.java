@@ -521,12 +521,11 @@ final class Simulation {
     /** Describes the group's state for failure messages. */
     String describe() {
         StringBuilder text = new StringBuilder();
-        members.forEach(
-                (id, member) ->
-                        text.append(member.node.status())
-                                .append(" network ")
-                                .append(network.size())
-                                .append('\n'));
+        members.forEach((id, member) ->
+                text.append(member.node.status())
+                        .append(" network ")
+                        .append(network.size())
+                        .append('\n'));
         return text.toString();
     }
 }

@@ -195,11 +195,10 @@ public final class Scheduling {
     }
 
     private void tickSchedulers() {
-        cluster.withProvisionalIds(
-                () -> {
-                    schedulers.tick(diagnosisListener);
-                    return null;
-                });
+        cluster.withProvisionalIds(() -> {
+            schedulers.tick(diagnosisListener);
+            return null;
+        });
     }
 
     /**

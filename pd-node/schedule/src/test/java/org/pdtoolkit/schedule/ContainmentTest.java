@@ -44,12 +44,11 @@ class ContainmentTest {
     }
 
     private void failOnRegionOne() {
-        scheduling.diagnosisListener(
-                (by, reason, regionId, storeId) -> {
-                    if (regionId == 1 && by.endsWith("-checker")) {
-                        throw new ArithmeticException("/ by zero");
-                    }
-                });
+        scheduling.diagnosisListener((by, reason, regionId, storeId) -> {
+            if (regionId == 1 && by.endsWith("-checker")) {
+                throw new ArithmeticException("/ by zero");
+            }
+        });
     }
 
     @Test

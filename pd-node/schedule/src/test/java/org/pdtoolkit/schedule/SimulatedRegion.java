@@ -104,10 +104,9 @@ public final class SimulatedRegion {
         if (!readyAt.isEmpty()) {
             peers.values().stream()
                     .filter(peer -> stores.test(peer.storeId()))
-                    .forEach(
-                            peer ->
-                                    readyAt.computeIfPresent(
-                                            peer.id(), (id, at) -> Math.max(at, now + 5_000)));
+                    .forEach(peer ->
+                            readyAt.computeIfPresent(
+                                    peer.id(), (id, at) -> Math.max(at, now + 5_000)));
         }
     }
 

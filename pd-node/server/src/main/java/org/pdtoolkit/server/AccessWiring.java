@@ -156,10 +156,8 @@ final class AccessWiring implements Wiring {
     /** The peer port has no roles, and a caller that it accepts can act as a Raft member. */
     private void limitPeerPort(NodeConfig config) {
         TlsSettings.peers(node.config())
-                .ifPresent(
-                        files ->
-                                TlsContexts.limitPeerPort(
-                                        files, TlsSettings.peerNamesOfRoles(config)));
+                .ifPresent(files ->
+                        TlsContexts.limitPeerPort(files, TlsSettings.peerNamesOfRoles(config)));
     }
 
     @Override

@@ -42,10 +42,9 @@ final class CertificateWiring implements Wiring {
         reload(config);
         Optional<OwnCertificate> client =
                 TlsSettings.clientCertificate(config)
-                        .filter(
-                                own ->
-                                        NodeAddresses.secure(config.clientUrls())
-                                                || NodeAddresses.secure(config.clientHttpUrls()));
+                        .filter(own ->
+                                NodeAddresses.secure(config.clientUrls())
+                                        || NodeAddresses.secure(config.clientHttpUrls()));
         client.ifPresent(own -> watch("client", own));
         TlsSettings.peerCertificate(config)
                 .filter(own -> NodeAddresses.secure(config.peerUrls()))

@@ -42,15 +42,10 @@ record ClientListeners(
         List<BindableService> services = new ArrayList<>(wiring.collect(Wiring::services));
         List<ServerInterceptor> before = new ArrayList<>(wiring.collect(Wiring::interceptors));
         before.add(new WaitingCalls());
-        pd.ifPresent(
-                joined ->
-                        joined.services()
-                                .forEach(
-                                        service ->
-                                                services.add(
-                                                        () ->
-                                                                ServerInterceptors.intercept(
-                                                                        service, before))));
+        pd.ifPresent(joined ->
+                joined.services()
+                        .forEach(service ->
+                                services.add(() -> ServerInterceptors.intercept(service, before))));
         // The last interceptor runs first: the state, the roles, and forwarding to the leader.
         List<ServerInterceptor> guards = new ArrayList<>();
         pd.ifPresent(joined -> guards.add(joined.proxyForwarding()));

@@ -85,11 +85,10 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
         probes = node.members().connections("quorum check");
         relay = node.members().forwarding("forwarding after leaving");
         node.runtime()
-                .onLeaving(
-                        () -> {
-                            node.threads().timer().execute(this::poll);
-                            node.threads().every(POLL_INTERVAL, this::poll);
-                        });
+                .onLeaving(() -> {
+                    node.threads().timer().execute(this::poll);
+                    node.threads().every(POLL_INTERVAL, this::poll);
+                });
         node.runtime().onContest(() -> node.threads().timer().execute(this::poll));
     }
 
@@ -220,11 +219,10 @@ final class MemberGate implements ServerInterceptor, AutoCloseable {
             boolean mayRun =
                     state.actionFor(Call.STORE) == Action.FORWARD && !call.method().equals("GET");
             return api.handle(call)
-                    .thenApply(
-                            reply ->
-                                    mayRun && reply.status() == UNAVAILABLE
-                                            ? reply
-                                            : reply.with(MemberState.HEADER, state.label()));
+                    .thenApply(reply ->
+                            mayRun && reply.status() == UNAVAILABLE
+                                    ? reply
+                                    : reply.with(MemberState.HEADER, state.label()));
         };
     }
 

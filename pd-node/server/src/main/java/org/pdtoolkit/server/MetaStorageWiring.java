@@ -25,10 +25,9 @@ final class MetaStorageWiring implements Wiring {
     public List<BindableService> services() {
         MetaStorageService service =
                 new MetaStorageService(placement.admission(), placement.cluster(), clientKv.kv());
-        return List.of(
-                () ->
-                        ServerInterceptors.intercept(
-                                service, new WaitingCalls(), clientKv.authenticator()));
+        return List.of(() ->
+                ServerInterceptors.intercept(
+                        service, new WaitingCalls(), clientKv.authenticator()));
     }
 
     @Override

@@ -56,9 +56,8 @@ final class NodeAddresses {
                         .filter(url -> url.getScheme().equals("http"))
                         .toList();
         return addresses(plain).stream()
-                .filter(
-                        address ->
-                                address.isUnresolved() || !address.getAddress().isLoopbackAddress())
+                .filter(address ->
+                        address.isUnresolved() || !address.getAddress().isLoopbackAddress())
                 .count();
     }
 

@@ -44,10 +44,8 @@ record NodeContext(
     /** Returns whether the cluster version, which follows the oldest store, has a trait. */
     boolean clusterHas(PdRelease.Trait trait) {
         return localRecord(KeyPath.CONFIG)
-                .flatMap(
-                        stored ->
-                                PdRelease.parse(
-                                        ConfigDocument.of(stored).clusterVersion().toString()))
+                .flatMap(stored ->
+                        PdRelease.parse(ConfigDocument.of(stored).clusterVersion().toString()))
                 .filter(release -> release.has(trait))
                 .isPresent();
     }

@@ -115,10 +115,8 @@ final class RegionWiring implements Wiring {
         // Without the cluster id, the read cannot find the record of the bootstrap.
         boolean identified = placement.cluster().clusterId() != 0;
         return cluster.isBootstrapped()
-                .thenApply(
-                        found ->
-                                new ReadyEndpoints.LoadState(
-                                        found, found ? holdsRegions() : identified));
+                .thenApply(found ->
+                        new ReadyEndpoints.LoadState(found, found ? holdsRegions() : identified));
     }
 
     private RaftEndpoints raftEndpoints() {

@@ -161,10 +161,8 @@ final class ApiClient implements AutoCloseable {
     private <Q, A> Response rpc(
             MethodDescriptor<Q, A> method, Message request, Map<String, String> fields) {
         Metadata headers = new Metadata();
-        fields.forEach(
-                (name, value) ->
-                        headers.put(
-                                Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
+        fields.forEach((name, value) ->
+                headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
         CompletableFuture<Response> first = new CompletableFuture<>();
         ClientCall<Q, A> call =
                 channel.newCall(

@@ -127,15 +127,12 @@ class ClusterWiringTest {
     }
 
     private RequestHeader header() {
-        return await(
-                pd -> {
-                    var header = pd.getMembers(GetMembersRequest.getDefaultInstance()).getHeader();
-                    return header.hasError()
-                            ? null
-                            : RequestHeader.newBuilder()
-                                    .setClusterId(header.getClusterId())
-                                    .build();
-                });
+        return await(pd -> {
+            var header = pd.getMembers(GetMembersRequest.getDefaultInstance()).getHeader();
+            return header.hasError()
+                    ? null
+                    : RequestHeader.newBuilder().setClusterId(header.getClusterId()).build();
+        });
     }
 
     private static GetRegionResponse at(
@@ -157,24 +154,21 @@ class ClusterWiringTest {
     private RequestHeader bootstrap(String reporter) {
         RequestHeader header = header();
         Store store = Store.newBuilder().setId(1).setAddress("one").setVersion("8.5.0").build();
-        await(
-                pd ->
-                        pd.bootstrap(
-                                BootstrapRequest.newBuilder()
-                                        .setHeader(header)
-                                        .setStore(store)
-                                        .setRegion(region(2, "", "", 1))
-                                        .build()));
+        await(pd ->
+                pd.bootstrap(
+                        BootstrapRequest.newBuilder()
+                                .setHeader(header)
+                                .setStore(store)
+                                .setRegion(region(2, "", "", 1))
+                                .build()));
         // Retry: heartbeats are processed asynchronously, and are dropped if the node briefly loses
         // leadership.
-        await(
-                pd -> {
-                    pd.putStore(
-                            PutStoreRequest.newBuilder().setHeader(header).setStore(store).build());
-                    report(pd, header.toBuilder().setCallerComponent(reporter).build());
-                    GetRegionResponse answer = at(pd, header, "z");
-                    return answer != null && answer.getRegion().equals(SECOND) ? answer : null;
-                });
+        await(pd -> {
+            pd.putStore(PutStoreRequest.newBuilder().setHeader(header).setStore(store).build());
+            report(pd, header.toBuilder().setCallerComponent(reporter).build());
+            GetRegionResponse answer = at(pd, header, "z");
+            return answer != null && answer.getRegion().equals(SECOND) ? answer : null;
+        });
         return header;
     }
 
@@ -192,15 +186,11 @@ class ClusterWiringTest {
 
     private int leader(List<ManagedChannel> all, RequestHeader header) {
         String name =
-                await(
-                        pd -> {
-                            var members =
-                                    pd.getMembers(
-                                            GetMembersRequest.newBuilder()
-                                                    .setHeader(header)
-                                                    .build());
-                            return members.hasLeader() ? members.getLeader().getName() : null;
-                        });
+                await(pd -> {
+                    var members =
+                            pd.getMembers(GetMembersRequest.newBuilder().setHeader(header).build());
+                    return members.hasLeader() ? members.getLeader().getName() : null;
+                });
         all.forEach(ManagedChannel::shutdownNow);
         return Integer.parseInt(name.substring(2)) - 1;
     }

@@ -120,14 +120,13 @@ class ForcedMarginsTest {
             return new Issued(
                     node.call(to -> PDGrpc.newBlockingStub(to).allocID(id)).getId(),
                     lastKeyspaceId(node, cluster),
-                    node.call(
-                                    to ->
-                                            ClientCalls.blockingServerStreamingCall(
-                                                            to,
-                                                            PDGrpc.getTsoMethod(),
-                                                            CallOptions.DEFAULT,
-                                                            tso)
-                                                    .next())
+                    node.call(to ->
+                                    ClientCalls.blockingServerStreamingCall(
+                                                    to,
+                                                    PDGrpc.getTsoMethod(),
+                                                    CallOptions.DEFAULT,
+                                                    tso)
+                                            .next())
                             .getTimestamp()
                             .getPhysical(),
                     revision);

@@ -34,7 +34,8 @@ class HistoryDataTest {
             """
             {"update_time":%s,"region_id":%s,"peer_id":3,"store_id":1,"is_leader":true,\
             "is_learner":false,"hot_region_type":"write","hot_degree":4,"flow_bytes":262144.5,\
-            "flow_cpu":0.5,"key_rate":256.5,"query_rate":1.5,"start_key":"","end_key":"7480"}""";
+            "flow_cpu":0.5,"key_rate":256.5,"query_rate":1.5,"start_key":"","end_key":"7480"}\
+            """;
 
     @TempDir private Path folder;
 

@@ -139,15 +139,14 @@ class JoinUrlsTest {
         try (ServerSocket balancer = new ServerSocket()) {
             balancer.bind(Ports.address());
             Future<?> unused =
-                    threads.submit(
-                            () -> {
-                                while (true) {
-                                    Socket client = balancer.accept();
-                                    Socket server = new Socket(target.getHost(), target.getPort());
-                                    threads.execute(() -> relay(client, server, () -> false));
-                                    threads.execute(() -> relay(server, client, drop));
-                                }
-                            });
+                    threads.submit(() -> {
+                        while (true) {
+                            Socket client = balancer.accept();
+                            Socket server = new Socket(target.getHost(), target.getPort());
+                            threads.execute(() -> relay(client, server, () -> false));
+                            threads.execute(() -> relay(server, client, drop));
+                        }
+                    });
             start("pd2", "--join=http://127.0.0.1:" + balancer.getLocalPort());
         } finally {
             threads.shutdownNow();
@@ -176,11 +175,10 @@ class JoinUrlsTest {
         List<String> names = List.of("pd2", "pd3", "pd4");
 
         names.stream()
-                .map(
-                        name ->
-                                CompletableFuture.runAsync(
-                                        () -> start(name, "--join=http://<pd1-client>"),
-                                        task -> new Thread(task).start()))
+                .map(name ->
+                        CompletableFuture.runAsync(
+                                () -> start(name, "--join=http://<pd1-client>"),
+                                task -> new Thread(task).start()))
                 .toList()
                 .forEach(CompletableFuture::join);
 

@@ -223,28 +223,21 @@ class ListenersTest {
         List<Thread> threads = new ArrayList<>();
         PdNode node = start(url("http", clients));
         try (node) {
-            calls.forEach(
-                    (method, request) ->
-                            threads.add(
-                                    new Thread(
-                                            () -> {
-                                                try (ApiClient client = client()) {
-                                                    TestNodes.awaitOk(client, method, request);
-                                                    running.countDown();
-                                                    while (!stopped.get()) {
-                                                        ApiClient.Response response =
-                                                                client.call(method, request);
-                                                        if (!response.ok()
-                                                                && !response.text()
-                                                                        .contains("UNAVAILABLE")) {
-                                                            errors.add(
-                                                                    method
-                                                                            + ": "
-                                                                            + response.text());
-                                                        }
-                                                    }
-                                                }
-                                            })));
+            calls.forEach((method, request) ->
+                    threads.add(
+                            new Thread(() -> {
+                                try (ApiClient client = client()) {
+                                    TestNodes.awaitOk(client, method, request);
+                                    running.countDown();
+                                    while (!stopped.get()) {
+                                        ApiClient.Response response = client.call(method, request);
+                                        if (!response.ok()
+                                                && !response.text().contains("UNAVAILABLE")) {
+                                            errors.add(method + ": " + response.text());
+                                        }
+                                    }
+                                }
+                            })));
             threads.forEach(Thread::start);
             assertTrue(running.await(Await.SECONDS, TimeUnit.SECONDS));
         } finally {

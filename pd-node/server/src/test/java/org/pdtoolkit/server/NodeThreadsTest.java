@@ -21,28 +21,24 @@ class NodeThreadsTest {
         Error broken = new InternalError("planted");
         try (NodeThreads threads = NodeThreads.start(fatal::add)) {
             threads.regions()
-                    .execute(
-                            () -> {
-                                throw bug;
-                            });
+                    .execute(() -> {
+                        throw bug;
+                    });
             threads.regions()
-                    .execute(
-                            () -> {
-                                throw broken;
-                            });
+                    .execute(() -> {
+                        throw broken;
+                    });
             assertEquals(broken, fatal.poll(Await.SECONDS, TimeUnit.SECONDS));
             assertTrue(
                     FailureLog.entries().stream()
-                            .anyMatch(
-                                    entry ->
-                                            entry.source().equals("regions")
-                                                    && entry.lastError().equals(bug.toString())));
+                            .anyMatch(entry ->
+                                    entry.source().equals("regions")
+                                            && entry.lastError().equals(bug.toString())));
 
             threads.cluster()
-                    .execute(
-                            () -> {
-                                throw bug;
-                            });
+                    .execute(() -> {
+                        throw bug;
+                    });
             assertEquals(bug, fatal.poll(Await.SECONDS, TimeUnit.SECONDS));
         }
     }

@@ -148,11 +148,10 @@ class PdNodeTest {
             setup.join()
                     .threads()
                     .timer()
-                    .execute(
-                            () -> {
-                                blocked.countDown();
-                                awaitQuietly(released);
-                            });
+                    .execute(() -> {
+                        blocked.countDown();
+                        awaitQuietly(released);
+                    });
             assertTrue(blocked.await(Await.SECONDS, TimeUnit.SECONDS));
             int looks = 2 * LEASE_SECONDS * 1_000 / LOOK_MILLIS;
             for (int look = 0; look < looks; look++) {
@@ -220,11 +219,10 @@ class PdNodeTest {
         router.routes().forEach(route -> served.add(plain(route.replace(Router.ANY, "GET"))));
         Set<String> described = new TreeSet<>();
         Map<?, ?> paths = (Map<?, ?>) ((Map<?, ?>) OpenApi.document()).get("paths");
-        paths.forEach(
-                (path, item) ->
-                        ((Map<?, ?>) item)
-                                .keySet()
-                                .forEach(method -> described.add(plain(method + " " + path))));
+        paths.forEach((path, item) ->
+                ((Map<?, ?>) item)
+                        .keySet()
+                        .forEach(method -> described.add(plain(method + " " + path))));
 
         assertEquals(List.of(), served.stream().filter(r -> !described.contains(r)).toList());
         assertEquals(List.of(), described.stream().filter(r -> !served.contains(r)).toList());

@@ -72,11 +72,9 @@ class ReadCostTest {
         UNLIMITED.forEach(path -> reads.add(new Row("", "", "GET /pd/api/v1/" + path, "")));
         try (SingleNode node = new SingleNode(directory, "file")) {
             long cluster =
-                    node.call(
-                                    channel ->
-                                            PDGrpc.newBlockingStub(channel)
-                                                    .getMembers(
-                                                            GetMembersRequest.getDefaultInstance()))
+                    node.call(channel ->
+                                    PDGrpc.newBlockingStub(channel)
+                                            .getMembers(GetMembersRequest.getDefaultInstance()))
                             .getHeader()
                             .getClusterId();
             URI url = URI.create(node.url());
@@ -101,16 +99,14 @@ class ReadCostTest {
                 reads.forEach(row -> small.put(row, cost(client, row, 1, 0)));
                 report(node, cluster, MANY);
                 List<String> wrong = new ArrayList<>();
-                small.forEach(
-                        (row, before) -> {
-                            long allowed = before.urgentBytes() + GROWTH_BYTES_MAX;
-                            Cost after = cost(client, row, TRIES_MAX, allowed);
-                            if (after.urgentBytes() > allowed
-                                    || after.responseBytes()
-                                            > before.responseBytes() + GROWTH_BYTES_MAX) {
-                                wrong.add(row.endpoint() + ": " + before + " became " + after);
-                            }
-                        });
+                small.forEach((row, before) -> {
+                    long allowed = before.urgentBytes() + GROWTH_BYTES_MAX;
+                    Cost after = cost(client, row, TRIES_MAX, allowed);
+                    if (after.urgentBytes() > allowed
+                            || after.responseBytes() > before.responseBytes() + GROWTH_BYTES_MAX) {
+                        wrong.add(row.endpoint() + ": " + before + " became " + after);
+                    }
+                });
                 assertEquals(List.of(), wrong);
                 assertTrue(small.size() > 100, "only " + small.size() + " reads");
                 assertScansNeedMemory(client);
@@ -140,7 +136,7 @@ class ReadCostTest {
         List<ClientMemory.Reservation> held = new ArrayList<>();
         do {
             held.add(ClientMemory.SCANS.account("a test").reservation());
-        } while (held.get(held.size() - 1).add(100_000));
+        } while (held.getLast().add(100_000));
         try {
             for (String scan : List.of("ScanRegions ", "BatchScanRegions ranges {}")) {
                 String[] call = scan.split(" ", 2);
@@ -162,7 +158,7 @@ class ReadCostTest {
         long[] urgent =
                 Thread.getAllStackTraces().keySet().stream()
                         .filter(thread -> URGENT.matcher(thread.getName()).matches())
-                        .mapToLong(Thread::getId)
+                        .mapToLong(Thread::threadId)
                         .toArray();
         long least = Long.MAX_VALUE;
         long size = 0;

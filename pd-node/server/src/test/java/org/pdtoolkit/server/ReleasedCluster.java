@@ -155,14 +155,13 @@ final class ReleasedCluster {
         assertTrue(id > stored("alloc_id") + ids, "id " + id);
         TsoRequest tso = TsoRequest.newBuilder().setHeader(header).setCount(1).build();
         long millis =
-                node.call(
-                                channel ->
-                                        ClientCalls.blockingServerStreamingCall(
-                                                        channel,
-                                                        PDGrpc.getTsoMethod(),
-                                                        CallOptions.DEFAULT,
-                                                        tso)
-                                                .next())
+                node.call(channel ->
+                                ClientCalls.blockingServerStreamingCall(
+                                                channel,
+                                                PDGrpc.getTsoMethod(),
+                                                CallOptions.DEFAULT,
+                                                tso)
+                                        .next())
                         .getTimestamp()
                         .getPhysical();
         assertTrue(

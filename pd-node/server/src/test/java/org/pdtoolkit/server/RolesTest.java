@@ -98,11 +98,10 @@ class RolesTest {
                 log ->
                         ((List<?>) JsonTree.parse(Bytes.utf8(log.substring(4))))
                                 .stream()
-                                        .anyMatch(
-                                                record ->
-                                                        ((Map<?, ?>) record)
-                                                                .entrySet()
-                                                                .containsAll(fields.entrySet())));
+                                        .anyMatch(record ->
+                                                ((Map<?, ?>) record)
+                                                        .entrySet()
+                                                        .containsAll(fields.entrySet())));
     }
 
     @Test
@@ -441,11 +440,8 @@ class RolesTest {
         Stream.concat(
                         Stream.of(calls.split(" ")).map(call -> "pdpb.PD/" + call),
                         Stream.of("resource_manager.ResourceManager/AcquireTokenBuckets"))
-                .forEach(
-                        rpc ->
-                                assertTrue(
-                                        Role.STORE.satisfies(EndpointTable.ofRpc(rpc).roles()),
-                                        rpc));
+                .forEach(rpc ->
+                        assertTrue(Role.STORE.satisfies(EndpointTable.ofRpc(rpc).roles()), rpc));
         ApiClient store = cluster.withCertificate(leader, "store");
         String meta = "meta_storagepb.MetaStorage/";
         store.require(meta + "Get", "key: 'resource_group/settings' range_end: 'resource_group/t'");
@@ -592,17 +588,16 @@ class RolesTest {
                         "no etcd user in role-admin exists",
                         "[security.roles",
                         leader + ".toml")
-                .forEach(
-                        (file, reason) -> {
-                            cluster.write(leader, file);
-                            Response response = admin.call(RELOAD, "");
-                            assertDenied("409 \"configuration rejected: ", response);
-                            assertDenied(reason, response);
-                            assertEquals(level, Logging.level());
-                            assertDenied(
-                                    "has no role",
-                                    cluster.withCertificate(leader, "stranger").call(STORES, ""));
-                        });
+                .forEach((file, reason) -> {
+                    cluster.write(leader, file);
+                    Response response = admin.call(RELOAD, "");
+                    assertDenied("409 \"configuration rejected: ", response);
+                    assertDenied(reason, response);
+                    assertEquals(level, Logging.level());
+                    assertDenied(
+                            "has no role",
+                            cluster.withCertificate(leader, "stranger").call(STORES, ""));
+                });
     }
 
     @Test

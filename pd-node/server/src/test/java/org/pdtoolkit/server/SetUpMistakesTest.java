@@ -331,11 +331,10 @@ class SetUpMistakesTest {
 
     private static String start(Path data, String backend) {
         NodeConfig config = config(data, "--storage=" + backend);
-        return failure(
-                () -> {
-                    EtcdLayout.refuseForeign(data);
-                    PdNode.start(config, fatal -> {}).close();
-                });
+        return failure(() -> {
+            EtcdLayout.refuseForeign(data);
+            PdNode.start(config, fatal -> {}).close();
+        });
     }
 
     private static String failure(Executable start) {

@@ -231,14 +231,13 @@ class StricterTlsTest {
                                 .createServerSocket(0, 1, loopback)) {
             server.setNeedClientAuth(true);
             CompletableFuture<Boolean> came =
-                    CompletableFuture.supplyAsync(
-                            () -> {
-                                try (Socket socket = server.accept()) {
-                                    return socket.getInputStream().read() == 1;
-                                } catch (IOException e) {
-                                    return false;
-                                }
-                            });
+                    CompletableFuture.supplyAsync(() -> {
+                        try (Socket socket = server.accept()) {
+                            return socket.getInputStream().read() == 1;
+                        } catch (IOException e) {
+                            return false;
+                        }
+                    });
             try (Socket plain = new Socket(loopback, server.getLocalPort());
                     Socket socket =
                             TlsContexts.jdkClient(from)

@@ -28,7 +28,7 @@ public final class CertificateChains {
             List<X509Certificate> chain, List<X509Certificate> authorities) {
         List<X509Certificate> path = new ArrayList<>(List.of(chain.get(0)));
         while (true) {
-            X509Certificate child = path.get(path.size() - 1);
+            X509Certificate child = path.getLast();
             boolean trusted = authorities.contains(child);
             if (trusted && child.getSubjectX500Principal().equals(child.getIssuerX500Principal())) {
                 return path;
@@ -65,7 +65,7 @@ public final class CertificateChains {
             List<X509Certificate> path, Stream<X509Certificate> candidates) {
         return candidates
                 .filter(parent -> !path.contains(parent))
-                .filter(parent -> signs(parent, path.get(path.size() - 1)))
+                .filter(parent -> signs(parent, path.getLast()))
                 .max(Comparator.comparing(CertificateChains::expiry));
     }
 

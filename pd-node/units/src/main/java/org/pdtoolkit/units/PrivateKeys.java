@@ -16,7 +16,6 @@ public final class PrivateKeys {
     public static final List<String> ALGORITHMS =
             List.of("RSA", "EC", "EdDSA", "RSASSA-PSS", "DSA");
 
-    /** Not empty, because Java 17 finds no EdDSA signature of an empty message valid. */
     private static final byte[] SAMPLE = {1, 2, 3};
 
     private PrivateKeys() {}

@@ -110,25 +110,25 @@ class ErrorCatalogueTest {
             useHeadersInDisplayName = true,
             delimiter = '|',
             textBlock =
-                    """
-            ROW                    | GRPC                | TEXT
-            NOT_LEADER             | UNAVAILABLE         | not leader
-            CLUSTER_ID_MISMATCH    | FAILED_PRECONDITION | mismatch cluster id, need 1 but got 2
-            CLUSTER_ID_NOT_READY   | UNKNOWN             | cluster id is not ready
-            TSO_NOT_LEADER         | UNKNOWN             | \
-            [PD:tso:ErrGenerateTimestamp]\
-            generate timestamp failed, requested pd is not leader of cluster
-            TSO_NOT_LEADER_ANYMORE | UNKNOWN             | \
-            [PD:tso:ErrGenerateTimestamp]generate timestamp failed, requested is not leader anymore
-            TSO_COUNT_ZERO         | UNKNOWN             | \
-            [PD:tso:ErrGenerateTimestamp]generate timestamp failed, tso count should be positive
-            TXN_CONFLICT           | UNKNOWN             | \
-            [PD:etcd:ErrEtcdTxnConflict]etcd transaction failed, conflicted and rolled back
-            REDIRECT_NO_LEADER     | UNAVAILABLE         | \
-            [PD:apiutil:ErrRedirectNoLeader]redirect finds no leader
-            ETCD_COMPACTED         | OUT_OF_RANGE        | \
-            etcdserver: mvcc: required revision has been compacted
-            """)
+"""
+ROW                    | GRPC                | TEXT
+NOT_LEADER             | UNAVAILABLE         | not leader
+CLUSTER_ID_MISMATCH    | FAILED_PRECONDITION | mismatch cluster id, need 1 but got 2
+CLUSTER_ID_NOT_READY   | UNKNOWN             | cluster id is not ready
+TSO_NOT_LEADER         | UNKNOWN             | \
+[PD:tso:ErrGenerateTimestamp]\
+generate timestamp failed, requested pd is not leader of cluster
+TSO_NOT_LEADER_ANYMORE | UNKNOWN             | \
+[PD:tso:ErrGenerateTimestamp]generate timestamp failed, requested is not leader anymore
+TSO_COUNT_ZERO         | UNKNOWN             | \
+[PD:tso:ErrGenerateTimestamp]generate timestamp failed, tso count should be positive
+TXN_CONFLICT           | UNKNOWN             | \
+[PD:etcd:ErrEtcdTxnConflict]etcd transaction failed, conflicted and rolled back
+REDIRECT_NO_LEADER     | UNAVAILABLE         | \
+[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader
+ETCD_COMPACTED         | OUT_OF_RANGE        | \
+etcdserver: mvcc: required revision has been compacted
+""")
     void frozenTextsAndStatusesStayAsClientsKnowThem(
             ErrorCatalogue row, Status.Code grpc, String text) {
         assertEquals(grpc, row.grpcCode());

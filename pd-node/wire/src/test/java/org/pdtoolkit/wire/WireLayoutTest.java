@@ -179,12 +179,10 @@ class WireLayoutTest {
     private static void describe(String prefix, EnumDescriptor type, TreeSet<String> into) {
         String name = type.getFullName().substring(prefix.length() + 1);
         type.getValues()
-                .forEach(
-                        value ->
-                                into.add(
-                                        "enum %s.%s=%d"
-                                                .formatted(
-                                                        name, value.getName(), value.getNumber())));
+                .forEach(value ->
+                        into.add(
+                                "enum %s.%s=%d"
+                                        .formatted(name, value.getName(), value.getNumber())));
     }
 
     private static void describe(String prefix, Descriptor type, TreeSet<String> into) {

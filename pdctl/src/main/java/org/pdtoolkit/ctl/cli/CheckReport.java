@@ -125,10 +125,8 @@ public final class CheckReport implements TableView, NamedView {
         if (first >= 0) {
             findings.subList(first, findings.size())
                     .sort(
-                            Comparator.comparing(
-                                    one ->
-                                            one.verdict() == Verdict.OK
-                                                    || !causes.contains(one.check())));
+                            Comparator.comparing(one ->
+                                    one.verdict() == Verdict.OK || !causes.contains(one.check())));
         }
     }
 
@@ -245,11 +243,8 @@ public final class CheckReport implements TableView, NamedView {
             text.append(paint.as(style, label)).append(step.substring(label.length())).append('\n');
             // Commands are never wrapped, so that they can be copied.
             finding.commands()
-                    .forEach(
-                            command ->
-                                    text.append(INDENT)
-                                            .append(paint.sanitize(command))
-                                            .append('\n'));
+                    .forEach(command ->
+                            text.append(INDENT).append(paint.sanitize(command)).append('\n'));
         }
         return text.toString();
     }
@@ -263,10 +258,8 @@ public final class CheckReport implements TableView, NamedView {
                 findings.stream()
                         .map(Finding::check)
                         .distinct()
-                        .filter(
-                                check ->
-                                        problems.stream()
-                                                .noneMatch(row -> row.get(0).equals(check)))
+                        .filter(check ->
+                                problems.stream().noneMatch(row -> row.get(0).equals(check)))
                         .toList();
         String summary =
                 "%s passed: %s. '%s --all' shows them."

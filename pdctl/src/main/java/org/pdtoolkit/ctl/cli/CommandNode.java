@@ -29,7 +29,7 @@ public final class CommandNode {
             boolean inherited) {
         /** Returns the long name, which is the flag's key in a {@link ParsedCommand}. */
         public String name() {
-            return names.get(names.size() - 1);
+            return names.getLast();
         }
     }
 

@@ -186,12 +186,11 @@ public final class ConfigFile {
     /** Returns the aliases, mapping each name to its expansion. */
     public Map<String, String> aliases() {
         Map<String, String> aliases = new TreeMap<>();
-        texts.forEach(
-                (key, text) -> {
-                    if (key.startsWith(ALIASES)) {
-                        aliases.put(key.substring(ALIASES.length()), text);
-                    }
-                });
+        texts.forEach((key, text) -> {
+            if (key.startsWith(ALIASES)) {
+                aliases.put(key.substring(ALIASES.length()), text);
+            }
+        });
         return aliases;
     }
 

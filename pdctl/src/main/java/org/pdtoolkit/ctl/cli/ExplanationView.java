@@ -24,11 +24,10 @@ public record ExplanationView(String raw, List<Explanation.Finding> findings)
         return new ExplanationView(
                 raw,
                 findings.stream()
-                        .map(
-                                one ->
-                                        one.reworded(
-                                                names.textWithRegions(one.reason()),
-                                                names.tables(one.nextStep())))
+                        .map(one ->
+                                one.reworded(
+                                        names.textWithRegions(one.reason()),
+                                        names.tables(one.nextStep())))
                         .toList());
     }
 
@@ -57,11 +56,8 @@ public record ExplanationView(String raw, List<Explanation.Finding> findings)
                         .map(Explanation.Finding::nextStep)
                         .filter(step -> !step.isEmpty())
                         .distinct()
-                        .map(
-                                step ->
-                                        "Next step: "
-                                                + paint.sanitize(step).replace("; ", ";\n  ")
-                                                + "\n")
+                        .map(step ->
+                                "Next step: " + paint.sanitize(step).replace("; ", ";\n  ") + "\n")
                         .collect(Collectors.joining());
         return table().text(screen.columns(), paint) + (steps.isEmpty() ? "" : "\n" + steps);
     }

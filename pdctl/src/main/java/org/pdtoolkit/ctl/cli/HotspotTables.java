@@ -80,14 +80,11 @@ public final class HotspotTables {
     public static Table fromMetricToStore(Object page) {
         Map<String, Map<String, String>> stores = new LinkedHashMap<>();
         names(page)
-                .forEach(
-                        (name, numbers) ->
-                                names(numbers)
-                                        .forEach(
-                                                (store, number) ->
-                                                        stores.computeIfAbsent(
-                                                                        store, k -> new TreeMap<>())
-                                                                .put(name, number.toString())));
+                .forEach((name, numbers) ->
+                        names(numbers)
+                                .forEach((store, number) ->
+                                        stores.computeIfAbsent(store, k -> new TreeMap<>())
+                                                .put(name, number.toString())));
         return stores(stores, new ArrayList<>(names(page).keySet()));
     }
 
@@ -96,15 +93,14 @@ public final class HotspotTables {
         Map<String, Map<String, String>> stores = new LinkedHashMap<>();
         List<String> columns = new ArrayList<>();
         names(page)
-                .forEach(
-                        (store, numbers) -> {
-                            Map<String, String> row = new TreeMap<>();
-                            names(numbers).forEach((k, v) -> row.put(k, v.toString()));
-                            row.keySet().stream()
-                                    .filter(name -> !columns.contains(name))
-                                    .forEach(columns::add);
-                            stores.put(store, row);
-                        });
+                .forEach((store, numbers) -> {
+                    Map<String, String> row = new TreeMap<>();
+                    names(numbers).forEach((k, v) -> row.put(k, v.toString()));
+                    row.keySet().stream()
+                            .filter(name -> !columns.contains(name))
+                            .forEach(columns::add);
+                    stores.put(store, row);
+                });
         return stores(stores, columns);
     }
 
@@ -131,12 +127,11 @@ public final class HotspotTables {
         List<String> headings = new ArrayList<>(List.of("STORE"));
         columns.forEach(name -> headings.add(heading(name)));
         List<List<String>> rows = new ArrayList<>();
-        stores.forEach(
-                (store, numbers) -> {
-                    List<String> row = new ArrayList<>(List.of(store));
-                    columns.forEach(name -> row.add(numbers.getOrDefault(name, "")));
-                    rows.add(row);
-                });
+        stores.forEach((store, numbers) -> {
+            List<String> row = new ArrayList<>(List.of(store));
+            columns.forEach(name -> row.add(numbers.getOrDefault(name, "")));
+            rows.add(row);
+        });
         return new Table(headings, rows);
     }
 }

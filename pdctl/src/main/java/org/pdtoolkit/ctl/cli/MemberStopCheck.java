@@ -149,16 +149,12 @@ public final class MemberStopCheck implements TableView {
         List<Member> staying = staying();
         return staying.size() >= quorum()
                 && staying.stream()
-                        .allMatch(
-                                one ->
-                                        staying.stream()
-                                                        .filter(
-                                                                other ->
-                                                                        !links.broken(
-                                                                                one.id(),
-                                                                                other.id()))
-                                                        .count()
-                                                < quorum());
+                        .allMatch(one ->
+                                staying.stream()
+                                                .filter(other ->
+                                                        !links.broken(one.id(), other.id()))
+                                                .count()
+                                        < quorum());
     }
 
     public boolean safe() {

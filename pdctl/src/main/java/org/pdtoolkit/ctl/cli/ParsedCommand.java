@@ -21,6 +21,6 @@ public record ParsedCommand(
     /** Returns the last value given for the flag, or {@code null} if the flag is absent. */
     public String last(String flag) {
         List<String> values = flags.get(flag);
-        return values == null ? null : values.get(values.size() - 1);
+        return values == null ? null : values.getLast();
     }
 }

@@ -99,19 +99,18 @@ public record Poller(PdClient client, Duration limit, Consumer<String> progress)
      * while a new leader loads the cluster, which must not abort a procedure midway.
      */
     public void awaitThroughFailover(Supplier<String> condition) {
-        await(
-                () -> {
-                    try {
-                        return condition.get();
-                    } catch (CtlException e) {
-                        boolean loading = e.hasStatus(500, 509) || e.is(Reason.MISSING_ROUTE);
-                        if ((e.exit() == ExitCode.FAILED && loading)
-                                || e.is(Reason.SCHEDULER_NOT_STARTED)) {
-                            return e.getMessage();
-                        }
-                        throw e;
-                    }
-                });
+        await(() -> {
+            try {
+                return condition.get();
+            } catch (CtlException e) {
+                boolean loading = e.hasStatus(500, 509) || e.is(Reason.MISSING_ROUTE);
+                if ((e.exit() == ExitCode.FAILED && loading)
+                        || e.is(Reason.SCHEDULER_NOT_STARTED)) {
+                    return e.getMessage();
+                }
+                throw e;
+            }
+        });
     }
 
     private static String wording(String reason) {

@@ -49,7 +49,7 @@ public record RecoveryProgress(String raw, TableNames names) implements TableVie
     public String latest() {
         List<?> stages = stages();
         return find("unsafe recovery failed")
-                .orElse(stages.isEmpty() ? "" : Json.text(stages.get(stages.size() - 1), "info"));
+                .orElse(stages.isEmpty() ? "" : Json.text(stages.getLast(), "info"));
     }
 
     /** Ignores case, which differs between versions of PD. */
@@ -71,11 +71,10 @@ public record RecoveryProgress(String raw, TableNames names) implements TableVie
         for (Object stage : stages()) {
             List<String> details = new ArrayList<>();
             if (Json.field(stage, "actions") instanceof Map<?, ?> stores) {
-                stores.forEach(
-                        (store, actions) -> {
-                            int count = actions instanceof List<?> list ? list.size() : 0;
-                            details.add(store + ": " + Words.count(count, "action"));
-                        });
+                stores.forEach((store, actions) -> {
+                    int count = actions instanceof List<?> list ? list.size() : 0;
+                    details.add(store + ": " + Words.count(count, "action"));
+                });
             }
             Json.list(stage, "details").forEach(detail -> details.add(String.valueOf(detail)));
             details.replaceAll(

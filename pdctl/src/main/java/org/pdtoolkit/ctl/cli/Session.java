@@ -159,11 +159,10 @@ public final class Session {
         if (!same && (kept == null || !kept.connection().equals(connection))) {
             kept =
                     new PdClient(connection)
-                            .waitingForLeader(
-                                    () ->
-                                            console.note(
-                                                    "note: the cluster has no leader;"
-                                                            + " waiting for an election"));
+                            .waitingForLeader(() ->
+                                    console.note(
+                                            "note: the cluster has no leader;"
+                                                    + " waiting for an election"));
             client = kept;
         }
         return kept;

@@ -162,11 +162,9 @@ public final class TableOption {
         return known.stream()
                 .filter(typed::equalsIgnoreCase)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                notFound(
-                                        "database " + SqlName.quote(typed),
-                                        ClosestMatch.to(typed, known)));
+                .orElseThrow(() ->
+                        notFound(
+                                "database " + SqlName.quote(typed), ClosestMatch.to(typed, known)));
     }
 
     private static CtlException notFound(String what, String closest) {

@@ -157,12 +157,11 @@ final class HelpTopics {
             HelpPage.section(text, "Global flags", HelpPage.rows(HelpPage.globalFlags(root)));
             HelpPage.section(text, "Startup flags", HelpPage.rows(HelpPage.ownFlags(root)));
         } else {
-            GROUPS.forEach(
-                    (name, words) -> {
-                        if (topic.equals(ALL) || topic.equals(name)) {
-                            HelpPage.section(text, title(name), summaries(root, words));
-                        }
-                    });
+            GROUPS.forEach((name, words) -> {
+                if (topic.equals(ALL) || topic.equals(name)) {
+                    HelpPage.section(text, title(name), summaries(root, words));
+                }
+            });
         }
         return text.substring(1);
     }

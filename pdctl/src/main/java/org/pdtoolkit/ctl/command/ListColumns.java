@@ -84,20 +84,19 @@ public final class ListColumns {
         if (!(Json.field(schema, "properties") instanceof Map<?, ?> fields)) {
             return;
         }
-        fields.forEach(
-                (name, field) -> {
-                    if (Json.field(field, "properties") != null) {
-                        addFields(prefix + name + ".", field, names);
-                        return;
-                    }
-                    String type = Json.compact(Json.field(field, "type"));
-                    if (!type.equals("\"object\"")) {
-                        names.add(prefix + name);
-                    }
-                    if (type.contains("object")) {
-                        names.add(prefix + name + ANY_FIELD);
-                    }
-                });
+        fields.forEach((name, field) -> {
+            if (Json.field(field, "properties") != null) {
+                addFields(prefix + name + ".", field, names);
+                return;
+            }
+            String type = Json.compact(Json.field(field, "type"));
+            if (!type.equals("\"object\"")) {
+                names.add(prefix + name);
+            }
+            if (type.contains("object")) {
+                names.add(prefix + name + ANY_FIELD);
+            }
+        });
     }
 
     /** Returns the names that completion offers. */
@@ -115,13 +114,10 @@ public final class ListColumns {
     static Columns selected(ParsedCommand line, Settings settings) {
         String path = String.join(" ", line.path());
         Columns columns =
-                of(path).orElseThrow(
-                                () ->
-                                        CtlException.usage(
-                                                "--columns needs a list, which '"
-                                                        + path
-                                                        + "' does not print",
-                                                "select fields of other results with --jq"));
+                of(path).orElseThrow(() ->
+                        CtlException.usage(
+                                "--columns needs a list, which '" + path + "' does not print",
+                                "select fields of other results with --jq"));
         if (settings.jq() != null) {
             throw CtlException.usage(
                     "--columns cannot be combined with --jq",

@@ -25,10 +25,8 @@ final class OfflineCommands {
         }
         List<String> children =
                 commands.keySet().stream()
-                        .filter(
-                                other ->
-                                        other.startsWith(path + " ")
-                                                && commands.get(other).runsOnBundle())
+                        .filter(other ->
+                                other.startsWith(path + " ") && commands.get(other).runsOnBundle())
                         .map(other -> "'" + other + "'")
                         .toList();
         throw children.isEmpty()

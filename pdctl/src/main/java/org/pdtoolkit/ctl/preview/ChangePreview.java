@@ -166,10 +166,9 @@ public final class ChangePreview {
                     lost ? AffectedRegions.Action.LOSE_DATA : AffectedRegions.Action.RECOVER;
             try {
                 String list =
-                        names.tablesIn(
-                                () ->
-                                        new LocalForecast(client, note -> {})
-                                                .recoveredRegions(write, action));
+                        names.tablesIn(() ->
+                                new LocalForecast(client, note -> {})
+                                        .recoveredRegions(write, action));
                 if (!list.isEmpty()) {
                     tables.add(
                             (lost

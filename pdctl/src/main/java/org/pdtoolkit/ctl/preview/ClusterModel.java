@@ -83,24 +83,21 @@ public final class ClusterModel {
         store.weights(status.figure("leader_weight", 1), status.figure("region_weight", 1));
         cluster.stores().put(store);
         Object own = Json.field(limits, Long.toUnsignedString(store.id()));
-        LIMITS.forEach(
-                (type, change) -> {
-                    double usual = cluster.limits().rate(store.id(), change);
-                    cluster.limits()
-                            .rate(store.id(), change, JsonNumbers.decimal(own, type, usual));
-                });
+        LIMITS.forEach((type, change) -> {
+            double usual = cluster.limits().rate(store.id(), change);
+            cluster.limits().rate(store.id(), change, JsonNumbers.decimal(own, type, usual));
+        });
     }
 
     /** Applies the settings in a JSON object, whose names may lack their section. */
     void settings(Object json) {
         if (json instanceof Map<?, ?> values) {
-            values.forEach(
-                    (name, value) -> {
-                        for (String section : List.of("", "schedule.", "replication.")) {
-                            Setting.of(section + name)
-                                    .ifPresent(setting -> set(setting, String.valueOf(value)));
-                        }
-                    });
+            values.forEach((name, value) -> {
+                for (String section : List.of("", "schedule.", "replication.")) {
+                    Setting.of(section + name)
+                            .ifPresent(setting -> set(setting, String.valueOf(value)));
+                }
+            });
         }
     }
 
@@ -190,22 +187,19 @@ public final class ClusterModel {
             return true;
         }
         return labels.entrySet().stream()
-                .anyMatch(
-                        label ->
-                                store.info()
-                                        .selectorLabel(label.getKey().toString())
-                                        .equals(label.getValue()));
+                .anyMatch(label ->
+                        store.info()
+                                .selectorLabel(label.getKey().toString())
+                                .equals(label.getValue()));
     }
 
     private void limit(Store store, Object body) {
         String wanted = Json.text(body, "type");
-        LIMITS.forEach(
-                (type, change) -> {
-                    if (wanted.isEmpty() || wanted.equals(type)) {
-                        cluster.limits()
-                                .rate(store.id(), change, JsonNumbers.decimal(body, "rate", 0));
-                    }
-                });
+        LIMITS.forEach((type, change) -> {
+            if (wanted.isEmpty() || wanted.equals(type)) {
+                cluster.limits().rate(store.id(), change, JsonNumbers.decimal(body, "rate", 0));
+            }
+        });
     }
 
     private void changeRules(RuleChange change, String resource, String query, Object body) {

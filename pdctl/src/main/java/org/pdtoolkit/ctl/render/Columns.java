@@ -70,22 +70,19 @@ public record Columns(String source, List<String> all, List<String> selected) {
 
     private List<Object> entries(Map<?, ?> object) {
         List<Object> items = new ArrayList<>();
-        object.forEach(
-                (key, entry) -> {
-                    for (Object value :
-                            entry instanceof List<?> list
-                                    ? list
-                                    : Collections.singletonList(entry)) {
-                        Map<Object, Object> item = new LinkedHashMap<>();
-                        if (value instanceof Map<?, ?> fields) {
-                            item.putAll(fields);
-                        } else {
-                            item.put(all.get(1), value);
-                        }
-                        item.put(all.get(0), key);
-                        items.add(item);
-                    }
-                });
+        object.forEach((key, entry) -> {
+            for (Object value :
+                    entry instanceof List<?> list ? list : Collections.singletonList(entry)) {
+                Map<Object, Object> item = new LinkedHashMap<>();
+                if (value instanceof Map<?, ?> fields) {
+                    item.putAll(fields);
+                } else {
+                    item.put(all.get(1), value);
+                }
+                item.put(all.get(0), key);
+                items.add(item);
+            }
+        });
         return items;
     }
 
@@ -94,10 +91,8 @@ public record Columns(String source, List<String> all, List<String> selected) {
         Map<Object, Map<Object, Object>> byKey = new LinkedHashMap<>();
         for (Object name : object.keySet()) {
             if (Json.field(object, name.toString()) instanceof Map<?, ?> values) {
-                values.forEach(
-                        (key, value) ->
-                                byKey.computeIfAbsent(key, k -> new LinkedHashMap<>())
-                                        .put(name, value));
+                values.forEach((key, value) ->
+                        byKey.computeIfAbsent(key, k -> new LinkedHashMap<>()).put(name, value));
             }
         }
         return byKey;

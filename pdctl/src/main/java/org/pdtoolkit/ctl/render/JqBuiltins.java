@@ -160,13 +160,12 @@ final class JqBuiltins {
                                 caller,
                                 in,
                                 value ->
-                                        shorter.forEach(
-                                                some ->
-                                                        longer.add(
-                                                                Stream.concat(
-                                                                                some.stream(),
-                                                                                Stream.of(value))
-                                                                        .toList())));
+                                        shorter.forEach(some ->
+                                                longer.add(
+                                                        Stream.concat(
+                                                                        some.stream(),
+                                                                        Stream.of(value))
+                                                                .toList())));
                         combinations = longer;
                     }
                     for (List<JsonNode> values : combinations) {

@@ -21,7 +21,7 @@ final class ShellParser extends DefaultParser {
         if (context == ParseContext.ACCEPT_LINE) {
             List<String> lines = ShellWords.lines(text);
             try {
-                ShellWords.split(lines.get(lines.size() - 1));
+                ShellWords.split(lines.getLast());
             } catch (CtlException e) {
                 // The line has an open quote or ends in a backslash, so read a continuation line.
                 throw new EOFError(-1, -1, e.getMessage());

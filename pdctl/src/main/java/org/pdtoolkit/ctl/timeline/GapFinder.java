@@ -149,7 +149,7 @@ final class GapFinder {
         }
         boolean ended = periods(read).stream().anyMatch(p -> p.until().equals(period.since()));
         // Without a quorum, the members that cannot be read may have elected a later leader.
-        boolean latest = !period.since().isBefore(elections.get(elections.size() - 1).time());
+        boolean latest = !period.since().isBefore(elections.getLast().time());
         gaps.add(unknownLeader(period, latest, ended ? afterLeader(period) : NO_RECORD));
     }
 
@@ -200,7 +200,7 @@ final class GapFinder {
         sorted.sort(Comparator.comparing(Gap::reason).thenComparing(gap -> gap.period().since()));
         List<Gap> merged = new ArrayList<>();
         for (Gap gap : sorted) {
-            Gap last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+            Gap last = merged.isEmpty() ? null : merged.getLast();
             if (last == null
                     || !last.reason().equals(gap.reason())
                     || last.period().until().isBefore(gap.period().since())) {

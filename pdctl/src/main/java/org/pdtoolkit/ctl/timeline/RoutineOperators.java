@@ -44,7 +44,7 @@ final class RoutineOperators {
                 "%s of routine operators until %s; --all lists them"
                         .formatted(
                                 Words.count(count, "event"),
-                                Times.local(run.get(run.size() - 1).time(), zone));
+                                Times.local(run.getLast().time(), zone));
         return TimelineEvent.of(run.get(0).time(), "operator", text, "", Map.of());
     }
 }

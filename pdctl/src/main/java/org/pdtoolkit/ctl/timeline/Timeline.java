@@ -101,7 +101,7 @@ public final class Timeline {
         List<MemberRead<Object>> coverage = new ArrayList<>();
         for (MemberRead<Pages> read : readMembers(client -> pages(client, filter, limit))) {
             coverage.add(checked(read));
-            if (coverage.get(coverage.size() - 1).ok()) {
+            if (coverage.getLast().ok()) {
                 // Every member returns the replicated events.
                 Set<TimelineEvent> known = new HashSet<>(events);
                 read.value().events().stream().filter(e -> !known.contains(e)).forEach(events::add);
@@ -153,7 +153,7 @@ public final class Timeline {
 
     /** Returns the time of the latest election, or the epoch if none is known. */
     public Instant lastElection() {
-        return elections().isEmpty() ? Instant.EPOCH : elections.get(elections.size() - 1).time();
+        return elections().isEmpty() ? Instant.EPOCH : elections.getLast().time();
     }
 
     /** Returns the period, with {@link #OPEN_END} as its end if it is meant to end now. */
@@ -337,7 +337,7 @@ public final class Timeline {
 
     /** Returns the part of a period that precedes the oldest of the audit records. */
     private static TimeRange unread(List<?> records, TimeRange period) {
-        Object oldest = records.get(records.size() - 1);
+        Object oldest = records.getLast();
         return before(AuditEvents.time(oldest).orElse(period.until()), period);
     }
 

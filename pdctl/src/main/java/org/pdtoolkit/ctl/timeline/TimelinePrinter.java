@@ -122,7 +122,7 @@ public final class TimelinePrinter {
                             zone,
                             heading,
                             call.names()));
-            heading = DaysView.heading(lines.get(lines.size() - 1).time(), zone);
+            heading = DaysView.heading(lines.getLast().time(), zone);
         }
         for (Gap gap : gaps) {
             // A filter such as --jq or grep can hide the gap's line.
@@ -171,10 +171,8 @@ public final class TimelinePrinter {
     private static String tables(TimelineEvent event, TableNames names) {
         List<TimelineEvent.KeyRange> ranges = event.ranges();
         Map<Long, Bytes> starts = new TreeMap<>();
-        ranges.forEach(
-                range ->
-                        starts.putIfAbsent(
-                                TableKeys.idOf(range.span().start()), range.span().start()));
+        ranges.forEach(range ->
+                starts.putIfAbsent(TableKeys.idOf(range.span().start()), range.span().start()));
         starts.remove(TableKeys.NO_TABLE);
         boolean complete = !event.kind().equals("quorum") || addLaterTables(ranges, names, starts);
         List<String> named =

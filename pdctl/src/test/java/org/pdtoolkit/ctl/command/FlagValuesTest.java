@@ -47,29 +47,28 @@ class FlagValuesTest {
     }
 
     private static void afterEachCommand(List<CommandNode.Flag> global) {
-        COMMANDS.forEach(
-                (path, command) -> {
-                    Set<String> names = new TreeSet<>(command.children().keySet());
-                    if (!names.isEmpty() || Guesses.LISTS.contains(path)) {
-                        names.addAll(List.of("list", "rm"));
+        COMMANDS.forEach((path, command) -> {
+            Set<String> names = new TreeSet<>(command.children().keySet());
+            if (!names.isEmpty() || Guesses.LISTS.contains(path)) {
+                names.addAll(List.of("list", "rm"));
+            }
+            List<CommandNode.Flag> flags = new ArrayList<>(command.flags());
+            global.stream().filter(CommandNode.Flag::inherited).forEach(flags::add);
+            List<String> words = List.of(path.split(" ", -1));
+            List<String> required =
+                    command.arguments().stream()
+                            .filter(one -> one.minCount() > 0)
+                            .map(one -> "1")
+                            .toList();
+            for (CommandNode.Flag flag : valued(flags)) {
+                for (String name : names) {
+                    check(words, flag, name, required, path);
+                    if (required.isEmpty() && !command.arguments().isEmpty()) {
+                        check(with(words, List.of("100")), flag, name, List.of(), path);
                     }
-                    List<CommandNode.Flag> flags = new ArrayList<>(command.flags());
-                    global.stream().filter(CommandNode.Flag::inherited).forEach(flags::add);
-                    List<String> words = List.of(path.split(" ", -1));
-                    List<String> required =
-                            command.arguments().stream()
-                                    .filter(one -> one.minCount() > 0)
-                                    .map(one -> "1")
-                                    .toList();
-                    for (CommandNode.Flag flag : valued(flags)) {
-                        for (String name : names) {
-                            check(words, flag, name, required, path);
-                            if (required.isEmpty() && !command.arguments().isEmpty()) {
-                                check(with(words, List.of("100")), flag, name, List.of(), path);
-                            }
-                        }
-                    }
-                });
+                }
+            }
+        });
     }
 
     private static List<String> with(List<String> words, List<String> more) {

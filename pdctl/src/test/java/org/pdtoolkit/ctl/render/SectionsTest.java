@@ -35,6 +35,6 @@ class SectionsTest {
         assertTrue(text.startsWith("head\n"), text);
         assertEquals(lines, text.lines().count(), text);
         List<String> titles = text.lines().filter(line -> line.startsWith("part")).toList();
-        assertEquals("part " + last, titles.get(titles.size() - 1));
+        assertEquals("part " + last, titles.getLast());
     }
 }

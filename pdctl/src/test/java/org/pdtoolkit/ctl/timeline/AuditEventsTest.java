@@ -47,15 +47,15 @@ class AuditEventsTest {
             delimiter = '|',
             quoteCharacter = '`',
             textBlock =
-                    """
-        POST schedulers/all          | {'delay':300}       | paused all schedulers for 5m
-        POST config?ttlSecond=60 | {'schedule.a':0} | set temporary values for 1m: a=0
-                    POST config?ttlSecond=0 | {'a':1} | ended the temporary values of a
-                    POST checker/merge           | {'delay':0}         | resumed the merge checker
-        PUT maintenance/upgrade/t1   | rolling             | began the maintenance task upgrade/t1
-        POST schedulers              | {'alias':'a.b.','en | added a job that distributes a.b
-        gRPC AddResourceGroup        | group { name: 'r' } | created resource group r
-        """)
+"""
+POST schedulers/all          | {'delay':300}       | paused all schedulers for 5m
+POST config?ttlSecond=60 | {'schedule.a':0} | set temporary values for 1m: a=0
+            POST config?ttlSecond=0 | {'a':1} | ended the temporary values of a
+            POST checker/merge           | {'delay':0}         | resumed the merge checker
+PUT maintenance/upgrade/t1   | rolling             | began the maintenance task upgrade/t1
+POST schedulers              | {'alias':'a.b.','en | added a job that distributes a.b
+gRPC AddResourceGroup        | group { name: 'r' } | created resource group r
+""")
     void aRequestReadsAsASentence(String request, String body, String sentence) {
         assertEquals(
                 "10.0.0.5 " + sentence + " (" + request + ", audit 7)",
@@ -82,10 +82,10 @@ class AuditEventsTest {
             quoteCharacter = '`',
             textBlock =
                     """
-        POST config/rule       | {'group_id':'g','id':'r'} | placement rule g/r
-        POST config/rule_group | {'id':'g'}                | rule group g
-        PUT config/group       | {'name':'rg'}             | resource group rg
-        """)
+                    POST config/rule       | {'group_id':'g','id':'r'} | placement rule g/r
+                    POST config/rule_group | {'id':'g'}                | rule group g
+                    PUT config/group       | {'name':'rg'}             | resource group rg
+                    """)
     void changedFieldsFollowTheNameOfTheirObject(String request, String body, String name) {
         String text = text(record(request, body, "'changes':[{'field':'n','before':1,'after':2}]"));
         assertTrue(text.contains(" changed " + name + ": n: 1 -> 2 ("), text);

@@ -74,7 +74,7 @@ final class FileOrderedStore implements OrderedStore {
         } else {
             // Load only the newest file. It is complete, because it was synced before it was
             // renamed and before older files were deleted.
-            store.load(generations.get(generations.size() - 1));
+            store.load(generations.getLast());
             store.fileBytes = store.file.size();
         }
         store.durableIndex = store.image.applied().index();

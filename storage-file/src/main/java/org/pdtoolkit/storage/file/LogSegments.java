@@ -160,7 +160,7 @@ final class LogSegments {
                         "a segment number that is out of range",
                         "1 to " + Integer.MAX_VALUE);
             }
-            if (!run.isEmpty() && run.get(run.size() - 1) + 1 != number) {
+            if (!run.isEmpty() && run.getLast() + 1 != number) {
                 beforeGap.addAll(run);
                 run.clear();
             }

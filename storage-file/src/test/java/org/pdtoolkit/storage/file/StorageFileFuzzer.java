@@ -93,11 +93,10 @@ class StorageFileFuzzer {
 
     static Stream<byte[]> seeds() {
         return IntStream.range(0, NAMES.size())
-                .mapToObj(
-                        i ->
-                                Bytes.wrap(new byte[] {(byte) i})
-                                        .concat(Bytes.wrap(FILES.get(NAMES.get(i))))
-                                        .toArray());
+                .mapToObj(i ->
+                        Bytes.wrap(new byte[] {(byte) i})
+                                .concat(Bytes.wrap(FILES.get(NAMES.get(i))))
+                                .toArray());
     }
 
     /** Shows that the test computes the checksums as the storage does. */

@@ -528,38 +528,37 @@ final class BlockFile implements AutoCloseable {
     private static ByteBuffer encode(Map<Long, byte[]> blocks, long length) {
         ByteBuffer batch = ByteBuffer.allocate(12 + blocks.size() * (12 + BLOCK));
         batch.putLong(length).putInt(blocks.size());
-        blocks.forEach(
-                (number, block) -> {
-                    int head = 0;
-                    int tail = 0;
-                    int longest = 0;
-                    for (int at = 0; at + longest < BLOCK; ) {
-                        // Find the block's longest run of zeros. A run that starts here and beats
-                        // the longest so far must include the byte at offset (at + longest), so
-                        // scan backward from that byte.
-                        int start = at + longest;
-                        while (start >= at && block[start] == 0) {
-                            start--;
-                        }
-                        if (start < at) {
-                            int end = at + longest + 1;
-                            while (end < BLOCK && block[end] == 0) {
-                                end++;
-                            }
-                            head = at;
-                            longest = end - at;
-                            start = end;
-                        }
-                        at = start + 1;
+        blocks.forEach((number, block) -> {
+            int head = 0;
+            int tail = 0;
+            int longest = 0;
+            for (int at = 0; at + longest < BLOCK; ) {
+                // Find the block's longest run of zeros. A run that starts here and beats
+                // the longest so far must include the byte at offset (at + longest), so
+                // scan backward from that byte.
+                int start = at + longest;
+                while (start >= at && block[start] == 0) {
+                    start--;
+                }
+                if (start < at) {
+                    int end = at + longest + 1;
+                    while (end < BLOCK && block[end] == 0) {
+                        end++;
                     }
-                    if (longest > 0) {
-                        tail = BLOCK - head - longest;
-                    } else {
-                        head = BLOCK;
-                    }
-                    batch.putLong(number).putShort((short) head).putShort((short) tail);
-                    batch.put(block, 0, head).put(block, BLOCK - tail, tail);
-                });
+                    head = at;
+                    longest = end - at;
+                    start = end;
+                }
+                at = start + 1;
+            }
+            if (longest > 0) {
+                tail = BLOCK - head - longest;
+            } else {
+                head = BLOCK;
+            }
+            batch.putLong(number).putShort((short) head).putShort((short) tail);
+            batch.put(block, 0, head).put(block, BLOCK - tail, tail);
+        });
         return batch.flip();
     }
 

@@ -112,10 +112,9 @@ final class Defragmentation {
             sparse = new ArrayDeque<>();
             blocks.chunksByPosition().values().stream()
                     .filter(chunk -> chunk.version <= newest)
-                    .filter(
-                            chunk ->
-                                    chunk.version <= startVersion
-                                            || BlockStore.isSparse(chunk, SPARSE_PERCENT))
+                    .filter(chunk ->
+                            chunk.version <= startVersion
+                                    || BlockStore.isSparse(chunk, SPARSE_PERCENT))
                     .sorted(Comparator.comparingLong(chunk -> chunk.version))
                     .forEach(sparse::add);
         }

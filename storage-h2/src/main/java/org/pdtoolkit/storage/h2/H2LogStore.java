@@ -186,7 +186,7 @@ final class H2LogStore implements LogStore {
             store.probe(); // The caller only checks that the disk responds.
             return;
         }
-        long newLast = appended.isEmpty() ? last : appended.get(appended.size() - 1).index();
+        long newLast = appended.isEmpty() ? last : appended.getLast().index();
         write(
                 new Log(log.metadata(), state, log.base(), log.baseTerm()),
                 newLast,

@@ -152,12 +152,11 @@ class DiskUsageTest {
             Map<Bytes, Bytes> kept = Map.copyOf(expected);
             AtomicBoolean stop = new AtomicBoolean();
             CompletableFuture<Void> reader =
-                    CompletableFuture.runAsync(
-                            () -> {
-                                while (!stop.get()) {
-                                    kept.forEach((key, value) -> assertValue(store, key, value));
-                                }
-                            });
+                    CompletableFuture.runAsync(() -> {
+                        while (!stop.get()) {
+                            kept.forEach((key, value) -> assertValue(store, key, value));
+                        }
+                    });
             try {
                 for (int calls = 1; store.reclaim(1 << 16); calls++) {
                     assertTrue(calls < 10_000, "the defragmentation does not end");
@@ -349,12 +348,9 @@ class DiskUsageTest {
             storage.ordered()
                     .replace(
                             expected.entrySet().stream()
-                                    .map(
-                                            pair ->
-                                                    new Batch.Write(
-                                                            Space.HISTORY,
-                                                            pair.getKey(),
-                                                            pair.getValue()))
+                                    .map(pair ->
+                                            new Batch.Write(
+                                                    Space.HISTORY, pair.getKey(), pair.getValue()))
                                     .iterator(),
                             next(storage.ordered()));
         }

@@ -161,13 +161,10 @@ final class AuditSecrets {
     static Object hideInTree(Object value) {
         if (value instanceof Map<?, ?> fields) {
             Map<Object, Object> safe = new LinkedHashMap<>(fields);
-            safe.replaceAll(
-                    (name, inner) ->
-                            inner != null
-                                            && Secrets.isSecretField(
-                                                    name.toString(), fields.get("key"))
-                                    ? Secrets.HIDDEN
-                                    : hideInTree(inner));
+            safe.replaceAll((name, inner) ->
+                    inner != null && Secrets.isSecretField(name.toString(), fields.get("key"))
+                            ? Secrets.HIDDEN
+                            : hideInTree(inner));
             return safe;
         }
         if (value instanceof List<?> items) {

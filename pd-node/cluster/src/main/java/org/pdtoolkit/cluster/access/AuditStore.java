@@ -241,11 +241,10 @@ public final class AuditStore {
     private CompletableFuture<Head> head(boolean local) {
         return range(Op.Range.of(headKey()), local)
                 .thenApply(found -> Head.of(found.first()))
-                .thenCompose(
-                        head ->
-                                head.number() > 0
-                                        ? CompletableFuture.completedFuture(head)
-                                        : recover(head, local));
+                .thenCompose(head ->
+                        head.number() > 0
+                                ? CompletableFuture.completedFuture(head)
+                                : recover(head, local));
     }
 
     private CompletableFuture<Head> recover(Head lost, boolean local) {

@@ -24,14 +24,13 @@ public final class RolePolicy {
      *     or {@code anyone}
      */
     public RolePolicy(Map<String, List<String>> grants) {
-        grants.forEach(
-                (role, grantees) -> {
-                    for (String grantee : grantees) {
-                        byGrantee
-                                .computeIfAbsent(grantee, name -> EnumSet.noneOf(Role.class))
-                                .add(Role.named(role));
-                    }
-                });
+        grants.forEach((role, grantees) -> {
+            for (String grantee : grantees) {
+                byGrantee
+                        .computeIfAbsent(grantee, name -> EnumSet.noneOf(Role.class))
+                        .add(Role.named(role));
+            }
+        });
     }
 
     public boolean enabled() {
@@ -62,10 +61,9 @@ public final class RolePolicy {
     public boolean hasAdmin(List<String> users) {
         return byGrantee.keySet().stream()
                 .filter(grantee -> granted(grantee).contains(Role.ADMIN))
-                .anyMatch(
-                        grantee ->
-                                !grantee.startsWith(USER)
-                                        || users.contains(grantee.substring(USER.length())));
+                .anyMatch(grantee ->
+                        !grantee.startsWith(USER)
+                                || users.contains(grantee.substring(USER.length())));
     }
 
     private Set<Role> granted(String grantee) {

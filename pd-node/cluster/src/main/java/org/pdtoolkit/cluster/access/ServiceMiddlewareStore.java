@@ -69,12 +69,11 @@ public final class ServiceMiddlewareStore {
                         List.of(Compare.modRevision(key(), current.revision())),
                         List.of(Op.Put.of(key(), JsonTree.encode(next.toJson()))));
         return kv.write(txn)
-                .thenCompose(
-                        result ->
-                                result.succeeded()
-                                        ? CompletableFuture.completedFuture(
-                                                new Versioned(next, result.revision()))
-                                        : update(edit, attempts - 1));
+                .thenCompose(result ->
+                        result.succeeded()
+                                ? CompletableFuture.completedFuture(
+                                        new Versioned(next, result.revision()))
+                                : update(edit, attempts - 1));
     }
 
     private static Versioned decode(OpResult.Range read) {

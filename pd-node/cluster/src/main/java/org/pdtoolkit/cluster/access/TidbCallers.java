@@ -48,29 +48,23 @@ public final class TidbCallers {
             return CompletableFuture.completedFuture("");
         }
         return topology()
-                .thenApply(
-                        found ->
-                                found.pairs().stream()
-                                        .map(pair -> ALIVE.matcher(pair.key().toUtf8()))
-                                        .filter(
-                                                key ->
-                                                        key.matches()
-                                                                && isHost(
-                                                                        key.group(2),
-                                                                        request.address()))
-                                        .map(key -> key.group(1))
-                                        .limit(SERVERS_MAX)
-                                        .collect(Collectors.joining(",")))
+                .thenApply(found ->
+                        found.pairs().stream()
+                                .map(pair -> ALIVE.matcher(pair.key().toUtf8()))
+                                .filter(key ->
+                                        key.matches() && isHost(key.group(2), request.address()))
+                                .map(key -> key.group(1))
+                                .limit(SERVERS_MAX)
+                                .collect(Collectors.joining(",")))
                 .exceptionally(unavailable -> "");
     }
 
     /** Returns whether any live TiDB server is registered. Fails if the store cannot be read. */
     public CompletableFuture<Boolean> anyAlive() {
         return topology()
-                .thenApply(
-                        found ->
-                                found.pairs().stream()
-                                        .anyMatch(pair -> pair.key().toUtf8().endsWith("/ttl")));
+                .thenApply(found ->
+                        found.pairs().stream()
+                                .anyMatch(pair -> pair.key().toUtf8().endsWith("/ttl")));
     }
 
     private CompletableFuture<OpResult.Range> topology() {

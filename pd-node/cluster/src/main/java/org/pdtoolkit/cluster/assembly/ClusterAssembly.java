@@ -180,13 +180,12 @@ public final class ClusterAssembly {
     }
 
     private void reportFailure(CompletionStage<?> task) {
-        task.whenComplete(
-                (result, failure) -> {
-                    Throwable cause = failure == null ? null : KvException.unwrapped(failure);
-                    if (cause != null && !(cause instanceof PlacementException)) {
-                        listener.onTaskFailure(cause);
-                    }
-                });
+        task.whenComplete((result, failure) -> {
+            Throwable cause = failure == null ? null : KvException.unwrapped(failure);
+            if (cause != null && !(cause instanceof PlacementException)) {
+                listener.onTaskFailure(cause);
+            }
+        });
     }
 
     /** Handles the events of the running cluster. Accessed only by the "regions" thread. */

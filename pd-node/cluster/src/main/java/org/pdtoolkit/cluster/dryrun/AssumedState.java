@@ -32,10 +32,8 @@ final class AssumedState {
         List<RecordReader> placement =
                 new ClusterReaders(System::currentTimeMillis)
                         .all().stream()
-                                .filter(
-                                        one ->
-                                                RegionForecast.PLACEMENT_PATHS.containsAll(
-                                                        one.paths()))
+                                .filter(one ->
+                                        RegionForecast.PLACEMENT_PATHS.containsAll(one.paths()))
                                 .toList();
         readers = new RecordReaders(placement, state);
         records = stored;

@@ -93,13 +93,12 @@ public final class DryRun implements PdScheduling, PdKv {
         if (assumed != null) {
             return assumed.query(state -> collect(decision.apply(state)).apply(state));
         }
-        return cluster.change(
-                state -> {
-                    stored = cluster.records();
-                    before = stored;
-                    status = ClusterStatus.of(state);
-                    return new Change<>(Map.of(), collect(decision.apply(state)));
-                });
+        return cluster.change(state -> {
+            stored = cluster.records();
+            before = stored;
+            status = ClusterStatus.of(state);
+            return new Change<>(Map.of(), collect(decision.apply(state)));
+        });
     }
 
     /** Collects the writes of a change, and returns the function that computes its result. */
@@ -147,22 +146,19 @@ public final class DryRun implements PdScheduling, PdKv {
             throw new IllegalArgumentException("a dry run supports only a single put");
         }
         return kv.read(Op.Range.of(put.key()))
-                .thenApply(
-                        found -> {
-                            KeyValue old = found.first();
-                            effects.addAll(
-                                    put.key().equals(ControllerSettings.KEY)
-                                            ? RecordDiff.settings(
-                                                    ControllerSettings.document(old),
-                                                    ConfigDocument.ofSection(
-                                                            ControllerSettings.SECTION,
-                                                            put.value()))
-                                            : RecordDiff.settings(
-                                                    ConfigDocument.of(
-                                                            old == null ? null : old.value()),
-                                                    ConfigDocument.of(put.value())));
-                            return new OpResult.Txn(found.revision(), true, List.of());
-                        });
+                .thenApply(found -> {
+                    KeyValue old = found.first();
+                    effects.addAll(
+                            put.key().equals(ControllerSettings.KEY)
+                                    ? RecordDiff.settings(
+                                            ControllerSettings.document(old),
+                                            ConfigDocument.ofSection(
+                                                    ControllerSettings.SECTION, put.value()))
+                                    : RecordDiff.settings(
+                                            ConfigDocument.of(old == null ? null : old.value()),
+                                            ConfigDocument.of(put.value())));
+                    return new OpResult.Txn(found.revision(), true, List.of());
+                });
     }
 
     /** Reports a change that the caller has skipped. */
@@ -197,15 +193,14 @@ public final class DryRun implements PdScheduling, PdKv {
 
     /** Checks that the region has a running operator to cancel. */
     public CompletableFuture<Void> cancelOperator(long regionId) {
-        return cluster.query(
-                state -> {
-                    Operator running = state.operators().get(regionId);
-                    if (running == null) {
-                        throw new ApiException(RequestErrors.OPERATOR_NOT_FOUND);
-                    }
-                    reportOperator(regionId, running, null);
-                    return null;
-                });
+        return cluster.query(state -> {
+            Operator running = state.operators().get(regionId);
+            if (running == null) {
+                throw new ApiException(RequestErrors.OPERATOR_NOT_FOUND);
+            }
+            reportOperator(regionId, running, null);
+            return null;
+        });
     }
 
     private void reportOperator(long regionId, Operator old, Operator next) {
@@ -224,27 +219,22 @@ public final class DryRun implements PdScheduling, PdKv {
 
     /** Checks that a scheduler can be paused, or resumed if {@code seconds} is 0. */
     public CompletableFuture<Void> pauseScheduler(String name, long seconds) {
-        return cluster.query(
-                state -> {
-                    Schedulers schedulers = state.schedulers();
-                    List<String> names =
-                            name.equals(Schedulers.ALL)
-                                    ? schedulers.names()
-                                    : List.of(schedulers.get(name).name());
-                    Map<String, Schedulers.Pause> paused = schedulers.paused();
-                    for (String one : names) {
-                        long left =
-                                paused.containsKey(one)
-                                        ? paused.get(one).until() - state.cluster().now()
-                                        : 0;
-                        report(
-                                new Effect(
-                                        "scheduler " + one,
-                                        pause((left + 999) / 1_000),
-                                        pause(seconds)));
-                    }
-                    return null;
-                });
+        return cluster.query(state -> {
+            Schedulers schedulers = state.schedulers();
+            List<String> names =
+                    name.equals(Schedulers.ALL)
+                            ? schedulers.names()
+                            : List.of(schedulers.get(name).name());
+            Map<String, Schedulers.Pause> paused = schedulers.paused();
+            for (String one : names) {
+                long left =
+                        paused.containsKey(one)
+                                ? paused.get(one).until() - state.cluster().now()
+                                : 0;
+                report(new Effect("scheduler " + one, pause((left + 999) / 1_000), pause(seconds)));
+            }
+            return null;
+        });
     }
 
     private static String pause(long seconds) {

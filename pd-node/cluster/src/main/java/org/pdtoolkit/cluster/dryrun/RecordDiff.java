@@ -40,11 +40,10 @@ final class RecordDiff {
             effects.addAll(settings(ConfigDocument.of(before), ConfigDocument.of(after)));
         }
         if (paths.stream()
-                .anyMatch(
-                        path ->
-                                path.equals(KeyPath.CONFIG)
-                                        || path.startsWith(KeyPath.STORES)
-                                        || path.startsWith(KeyPath.STORE_WEIGHTS))) {
+                .anyMatch(path ->
+                        path.equals(KeyPath.CONFIG)
+                                || path.startsWith(KeyPath.STORES)
+                                || path.startsWith(KeyPath.STORE_WEIGHTS))) {
             compare(stores(before), stores(after), effects);
         }
         compare(maintenance(before), maintenance(after), effects);
@@ -100,13 +99,10 @@ final class RecordDiff {
     private static Map<String, Object> maintenance(Records records) {
         Map<String, Object> stores = new LinkedHashMap<>();
         MaintenanceRecords.decodeAll(records.under(KeyPath.STORE_MAINTENANCE))
-                .forEach(
-                        (id, one) ->
-                                stores.put(
-                                        "maintenance of store " + Long.toUnsignedString(id),
-                                        "until "
-                                                + Instant.ofEpochSecond(
-                                                        one.expiresMillis() / 1_000)));
+                .forEach((id, one) ->
+                        stores.put(
+                                "maintenance of store " + Long.toUnsignedString(id),
+                                "until " + Instant.ofEpochSecond(one.expiresMillis() / 1_000)));
         return stores;
     }
 
@@ -123,21 +119,16 @@ final class RecordDiff {
         for (Schedulers.Entry entry : listed.isEmpty() ? Schedulers.defaultEntries() : listed) {
             if (!entry.disabled()) {
                 SchedulerType.ofListed(entry.type())
-                        .ifPresent(
-                                type ->
-                                        schedulers.put(
-                                                "scheduler " + Schedulers.name(type, entry),
-                                                Map.of()));
+                        .ifPresent(type ->
+                                schedulers.put(
+                                        "scheduler " + Schedulers.name(type, entry), Map.of()));
             }
         }
         records.under(KeyPath.SCHEDULER_CONFIGS)
-                .forEach(
-                        (path, config) ->
-                                schedulers.replace(
-                                        "scheduler "
-                                                + path.substring(
-                                                        KeyPath.SCHEDULER_CONFIGS.length()),
-                                        json(config)));
+                .forEach((path, config) ->
+                        schedulers.replace(
+                                "scheduler " + path.substring(KeyPath.SCHEDULER_CONFIGS.length()),
+                                json(config)));
         return schedulers;
     }
 

@@ -98,14 +98,12 @@ final class RegionForecast {
         evicted.removeAll(evictedStores(before));
         RegionTally led = new RegionTally();
         if (!evicted.isEmpty()) {
-            regions.each(
-                    region -> {
-                        Peer leader = region.leader();
-                        if (leader != null
-                                && evicted.contains(Long.toUnsignedString(leader.storeId()))) {
-                            led.add(region);
-                        }
-                    });
+            regions.each(region -> {
+                Peer leader = region.leader();
+                if (leader != null && evicted.contains(Long.toUnsignedString(leader.storeId()))) {
+                    led.add(region);
+                }
+            });
         }
         return led.count() == 0
                 ? Outcome.NONE
@@ -158,10 +156,8 @@ final class RegionForecast {
             RegionReader regions,
             Function<Region, List<Peer>> counted) {
         Map<Long, Long> counts = new HashMap<>();
-        regions.each(
-                region ->
-                        counted.apply(region)
-                                .forEach(peer -> counts.merge(peer.storeId(), 1L, Long::sum)));
+        regions.each(region ->
+                counted.apply(region).forEach(peer -> counts.merge(peer.storeId(), 1L, Long::sum)));
         long total = 0;
         double weights = 0;
         for (Store other : after.stores().all()) {

@@ -63,12 +63,11 @@ public final class EventLog {
         }
         event.storeIds().forEach(id -> line.append(" store-id=").append(Long.toUnsignedString(id)));
         event.fields()
-                .forEach(
-                        (name, value) ->
-                                line.append(' ')
-                                        .append(name)
-                                        .append('=')
-                                        .append(value.contains(" ") ? "[" + value + "]" : value));
+                .forEach((name, value) ->
+                        line.append(' ')
+                                .append(name)
+                                .append('=')
+                                .append(value.contains(" ") ? "[" + value + "]" : value));
         return line.toString();
     }
 

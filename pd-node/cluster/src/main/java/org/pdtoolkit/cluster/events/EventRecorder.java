@@ -88,13 +88,12 @@ public final class EventRecorder {
      */
     public void tick(long now) {
         cluster.now(now);
-        contain(
-                () -> {
-                    checkStores();
-                    quorums.tick();
-                    ranges.tick();
-                    sink.tick();
-                });
+        contain(() -> {
+            checkStores();
+            quorums.tick();
+            ranges.tick();
+            sink.tick();
+        });
     }
 
     private void checkStores() {
@@ -135,13 +134,12 @@ public final class EventRecorder {
 
     /** Ends the term: records the buffered events, and an end for each running operator. */
     public void stop() {
-        contain(
-                () -> {
-                    quorums.flush();
-                    ranges.flush();
-                    scheduling.operators().running().forEach(operators::onEnd);
-                    sink.flush();
-                });
+        contain(() -> {
+            quorums.flush();
+            ranges.flush();
+            scheduling.operators().running().forEach(operators::onEnd);
+            sink.flush();
+        });
     }
 
     private void contain(Runnable task) {

@@ -147,23 +147,22 @@ final class EventSink {
 
     /** Records the pending summaries. */
     void flush() {
-        summaries.forEach(
-                (topic, summary) ->
-                        record(
-                                Level.WARN,
-                                "event summary",
-                                new HistoryEvent(
-                                        summary.lastUnixMillis,
-                                        topic.kind(),
-                                        summary.count
-                                                + " more "
-                                                + topic.phrase()
-                                                + " (too many to record one by one)",
-                                        List.of(),
-                                        List.copyOf(summary.storeIds),
-                                        List.of(),
-                                        Map.of("since", Long.toString(summary.firstUnixMillis)),
-                                        summary.count)));
+        summaries.forEach((topic, summary) ->
+                record(
+                        Level.WARN,
+                        "event summary",
+                        new HistoryEvent(
+                                summary.lastUnixMillis,
+                                topic.kind(),
+                                summary.count
+                                        + " more "
+                                        + topic.phrase()
+                                        + " (too many to record one by one)",
+                                List.of(),
+                                List.copyOf(summary.storeIds),
+                                List.of(),
+                                Map.of("since", Long.toString(summary.firstUnixMillis)),
+                                summary.count)));
         summaries.clear();
     }
 }

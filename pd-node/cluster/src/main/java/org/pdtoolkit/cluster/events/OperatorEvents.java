@@ -204,8 +204,6 @@ final class OperatorEvents {
 
     private static MergeRegion merge(Operator operator) {
         List<Step> steps = operator.steps();
-        return !steps.isEmpty() && steps.get(steps.size() - 1) instanceof MergeRegion merge
-                ? merge
-                : null;
+        return !steps.isEmpty() && steps.getLast() instanceof MergeRegion merge ? merge : null;
     }
 }

@@ -108,7 +108,7 @@ final class QuorumEvents {
             scanDue &= scanned != null;
             List<Region> page = cluster.regions().page(scanned, PAGE_REGIONS);
             page.forEach(this::check);
-            scanned = page.size() < PAGE_REGIONS ? null : page.get(page.size() - 1);
+            scanned = page.size() < PAGE_REGIONS ? null : page.getLast();
         }
         if (cluster.now() >= batchDueAt) {
             flush();
@@ -211,10 +211,8 @@ final class QuorumEvents {
         List<Long> stores =
                 regions.stream()
                         .flatMap(region -> region.peers().stream())
-                        .filter(
-                                peer ->
-                                        !peer.isLearner()
-                                                && (status != Status.LOST || isLost(peer)))
+                        .filter(peer ->
+                                !peer.isLearner() && (status != Status.LOST || isLost(peer)))
                         .map(Peer::storeId)
                         .distinct()
                         .sorted(Long::compareUnsigned)

@@ -215,14 +215,13 @@ final class StoreEvents {
     private void recordOverwrittenLabels(StoreInfo before, Seen store) {
         List<String> changes = new ArrayList<>();
         new TreeMap<>(before.labels())
-                .forEach(
-                        (key, value) -> {
-                            if (!value.equals(store.info.label(key))) {
-                                changes.add(
-                                        "%1$s=%2$s with %1$s=%3$s"
-                                                .formatted(key, value, store.info.label(key)));
-                            }
-                        });
+                .forEach((key, value) -> {
+                    if (!value.equals(store.info.label(key))) {
+                        changes.add(
+                                "%1$s=%2$s with %1$s=%3$s"
+                                        .formatted(key, value, store.info.label(key)));
+                    }
+                });
         if (!changes.isEmpty()) {
             record(
                     Level.WARN,

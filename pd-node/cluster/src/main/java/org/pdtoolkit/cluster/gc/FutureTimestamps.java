@@ -75,15 +75,14 @@ public final class FutureTimestamps {
         long limit = current + TOLERANCE;
         return safePoints
                 .above(limit)
-                .thenApply(
-                        states -> {
-                            List<Value> values = new ArrayList<>();
-                            states.forEach((id, state) -> add(values, id, state, limit));
-                            timestamps
-                                    .above(limit)
-                                    .forEach((path, ts) -> values.add(clusterWide(path, ts)));
-                            return new Listing(current, values);
-                        });
+                .thenApply(states -> {
+                    List<Value> values = new ArrayList<>();
+                    states.forEach((id, state) -> add(values, id, state, limit));
+                    timestamps
+                            .above(limit)
+                            .forEach((path, ts) -> values.add(clusterWide(path, ts)));
+                    return new Listing(current, values);
+                });
     }
 
     private static void add(List<Value> values, long keyspaceId, GcState state, long limit) {
@@ -110,17 +109,15 @@ public final class FutureTimestamps {
      * @param force skips the check of the stores
      */
     public CompletableFuture<Listing> correct(boolean force) {
-        return list().thenCompose(
-                        found -> {
-                            boolean gc =
-                                    found.values().stream()
-                                            .anyMatch(value -> value.kind() == Kind.GC_SAFE_POINT);
-                            CompletableFuture<Listing> allowed =
-                                    gc && !force
-                                            ? cluster.query(state -> ifStopped(state, found))
-                                            : CompletableFuture.completedFuture(found);
-                            return allowed.thenCompose(this::correct);
-                        });
+        return list().thenCompose(found -> {
+            boolean gc =
+                    found.values().stream().anyMatch(value -> value.kind() == Kind.GC_SAFE_POINT);
+            CompletableFuture<Listing> allowed =
+                    gc && !force
+                            ? cluster.query(state -> ifStopped(state, found))
+                            : CompletableFuture.completedFuture(found);
+            return allowed.thenCompose(this::correct);
+        });
     }
 
     private static Listing ifStopped(Scheduling state, Listing found) {

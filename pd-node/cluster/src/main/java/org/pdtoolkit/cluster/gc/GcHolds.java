@@ -50,11 +50,10 @@ public final class GcHolds {
         return safePoints
                 .states(false)
                 .thenApply(all -> all.stream().filter(one -> one.hold().isPresent()).toList())
-                .thenCompose(
-                        held ->
-                                held.isEmpty()
-                                        ? CompletableFuture.completedFuture(Optional.empty())
-                                        : cluster.query(state -> Optional.of(status(held, state))));
+                .thenCompose(held ->
+                        held.isEmpty()
+                                ? CompletableFuture.completedFuture(Optional.empty())
+                                : cluster.query(state -> Optional.of(status(held, state))));
     }
 
     private static Status status(List<SafePoints.KeyspaceGcState> held, Scheduling state) {
@@ -84,16 +83,15 @@ public final class GcHolds {
      * @param force skips the check of the stores
      */
     public CompletableFuture<Boolean> release(boolean force) {
-        return status().thenCompose(
-                        status -> {
-                            if (status.isEmpty()) {
-                                return CompletableFuture.completedFuture(false);
-                            }
-                            if (!force) {
-                                requireRestarted(status.get());
-                            }
-                            return safePoints.releaseHold().thenApply(done -> released(force));
-                        });
+        return status().thenCompose(status -> {
+            if (status.isEmpty()) {
+                return CompletableFuture.completedFuture(false);
+            }
+            if (!force) {
+                requireRestarted(status.get());
+            }
+            return safePoints.releaseHold().thenApply(done -> released(force));
+        });
     }
 
     private static boolean released(boolean force) {

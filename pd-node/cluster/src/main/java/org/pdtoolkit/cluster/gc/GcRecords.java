@@ -311,12 +311,11 @@ final class GcRecords {
                 writes.add(Op.Delete.of(prefix.concat(id)));
             }
         }
-        after.forEach(
-                (id, barrier) -> {
-                    if (!Objects.equals(before.get(id), barrier)) {
-                        writes.add(Op.Put.of(prefix.concat(id), encoder.apply(barrier)));
-                    }
-                });
+        after.forEach((id, barrier) -> {
+            if (!Objects.equals(before.get(id), barrier)) {
+                writes.add(Op.Put.of(prefix.concat(id), encoder.apply(barrier)));
+            }
+        });
     }
 
     static Op.Put put(Bytes key, String value) {

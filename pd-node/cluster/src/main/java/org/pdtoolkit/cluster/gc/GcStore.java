@@ -171,14 +171,13 @@ final class GcStore {
         List<Op> groups = new ArrayList<>();
         batches(writes, GROUP_OPS).forEach(group -> groups.add(Op.Txn.when(List.of(), group)));
         return kv.write(Op.Txn.when(List.of(unchanged), groups))
-                .thenAccept(
-                        result -> {
-                            if (!result.succeeded()) {
-                                throw new PlacementException(
-                                        PlacementError.TXN_CONFLICT,
-                                        "the GC state was changed concurrently; retry the request");
-                            }
-                            writes.forEach(unreadable::written);
-                        });
+                .thenAccept(result -> {
+                    if (!result.succeeded()) {
+                        throw new PlacementException(
+                                PlacementError.TXN_CONFLICT,
+                                "the GC state was changed concurrently; retry the request");
+                    }
+                    writes.forEach(unreadable::written);
+                });
     }
 }

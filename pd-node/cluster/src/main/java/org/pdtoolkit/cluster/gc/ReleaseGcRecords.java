@@ -52,9 +52,8 @@ public final class ReleaseGcRecords {
         Map<Bytes, Barrier> services = new TreeMap<>(state.barriers());
         if (!keepGlobal) {
             state.globalBarriers()
-                    .forEach(
-                            (id, barrier) ->
-                                    services.merge(id, barrier, ReleaseGcRecords::covering));
+                    .forEach((id, barrier) ->
+                            services.merge(id, barrier, ReleaseGcRecords::covering));
         }
         Barrier worker = services.get(GcRules.GC_WORKER);
         if (GcRules.less(worker == null ? 0 : worker.ts(), state.txnSafePoint())) {

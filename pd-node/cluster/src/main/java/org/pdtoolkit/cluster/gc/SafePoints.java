@@ -318,11 +318,10 @@ public final class SafePoints {
     /** Returns the GC safe point for a legacy client. Fails during a {@link GcHold}. */
     public CompletableFuture<Long> gcSafePoint(long keyspaceId) {
         return legacyState(keyspaceId)
-                .thenApply(
-                        current -> {
-                            current.requireNotHeld();
-                            return current.state().gcSafePoint();
-                        });
+                .thenApply(current -> {
+                    current.requireNotHeld();
+                    return current.state().gcSafePoint();
+                });
     }
 
     /** Returns the state as the legacy calls see it, also if its safe point is held. */
@@ -333,18 +332,16 @@ public final class SafePoints {
 
     /** Like {@link #states}, but with the safe points that legacy v2 calls set under unified GC. */
     public CompletableFuture<List<KeyspaceGcState>> legacyStates() {
-        return store.read(
-                view -> {
-                    List<KeyspaceGcState> states = states(view, false);
-                    states.replaceAll(
-                            state -> {
-                                GcScope scope = legacyScope(state.keyspaceId());
-                                return alsoUnified(scope) && view.gcSafePoint(scope) != 0
-                                        ? served(view, scope)
-                                        : state;
-                            });
-                    return states;
-                });
+        return store.read(view -> {
+            List<KeyspaceGcState> states = states(view, false);
+            states.replaceAll(state -> {
+                GcScope scope = legacyScope(state.keyspaceId());
+                return alsoUnified(scope) && view.gcSafePoint(scope) != 0
+                        ? served(view, scope)
+                        : state;
+            });
+            return states;
+        });
     }
 
     /**
@@ -352,18 +349,17 @@ public final class SafePoints {
      * keyspace id. That includes every scope whose GC safe point is above it.
      */
     CompletableFuture<Map<Long, GcState>> above(long limit) {
-        return store.read(
-                view -> {
-                    List<GcScope> scopes = new ArrayList<>(List.of(GcScope.SHARED));
-                    keyspaces.all().forEach(keyspace -> scopes.add(legacyScope(keyspace)));
-                    Map<Long, GcState> found = new TreeMap<>();
-                    for (GcScope scope : scopes) {
-                        readable(view, scope)
-                                .filter(state -> GcRules.less(limit, state.txnSafePoint()))
-                                .ifPresent(state -> found.put(scope.keyspaceId(), state));
-                    }
-                    return found;
-                });
+        return store.read(view -> {
+            List<GcScope> scopes = new ArrayList<>(List.of(GcScope.SHARED));
+            keyspaces.all().forEach(keyspace -> scopes.add(legacyScope(keyspace)));
+            Map<Long, GcState> found = new TreeMap<>();
+            for (GcScope scope : scopes) {
+                readable(view, scope)
+                        .filter(state -> GcRules.less(limit, state.txnSafePoint()))
+                        .ifPresent(state -> found.put(scope.keyspaceId(), state));
+            }
+            return found;
+        });
     }
 
     /** Returns a scope's safe points, or empty if one is malformed, which its readers report. */
@@ -398,11 +394,10 @@ public final class SafePoints {
     public CompletableFuture<Barrier> setBarrier(
             long keyspaceId, Bytes id, long ts, long ttlSeconds) {
         // Validate the TTL before looking up the keyspace, in the same order as PD.
-        mapRuleException(
-                () -> {
-                    GcRules.requirePositiveTtl(ttlSeconds);
-                    return null;
-                });
+        mapRuleException(() -> {
+            GcRules.requirePositiveTtl(ttlSeconds);
+            return null;
+        });
         return setBarrier(scope(keyspaceId), keyspaceId, id, ts, ttlSeconds);
     }
 
@@ -438,13 +433,12 @@ public final class SafePoints {
      * new name is written.
      */
     CompletableFuture<Optional<Barrier>> oldCopy(GcScope own, Bytes service, Bytes copy) {
-        return store.read(
-                view -> {
-                    Barrier original = barrier(view, own, service);
-                    return Optional.ofNullable(barrier(view, GcScope.SHARED, service))
-                            .filter(bare -> original != null && isCopy(bare, original))
-                            .filter(bare -> barrier(view, GcScope.SHARED, copy) == null);
-                });
+        return store.read(view -> {
+            Barrier original = barrier(view, own, service);
+            return Optional.ofNullable(barrier(view, GcScope.SHARED, service))
+                    .filter(bare -> original != null && isCopy(bare, original))
+                    .filter(bare -> barrier(view, GcScope.SHARED, copy) == null);
+        });
     }
 
     /** The two were written one after the other, perhaps in different seconds. */
@@ -501,15 +495,11 @@ public final class SafePoints {
                 (s, view) -> {
                     GcRules.OwnedTxnSafePoint newest = newestTxnSafePoint(view);
                     GcChange<Barrier> set =
-                            mapRuleException(
-                                    () ->
-                                            GcRules.setGlobalBarrier(
-                                                    s, id, ts, ttlSeconds, now(), newest));
+                            mapRuleException(() ->
+                                    GcRules.setGlobalBarrier(s, id, ts, ttlSeconds, now(), newest));
                     view.hold(GcScope.SHARED)
-                            .ifPresent(
-                                    hold ->
-                                            hold.requireProtectable(
-                                                    ts, s.globalBarriers().get(id)));
+                            .ifPresent(hold ->
+                                    hold.requireProtectable(ts, s.globalBarriers().get(id)));
                     return set;
                 });
     }

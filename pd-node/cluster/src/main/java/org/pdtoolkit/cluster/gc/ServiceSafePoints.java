@@ -118,14 +118,10 @@ public final class ServiceSafePoints {
                         ? write.apply(scope, shared)
                         : safePoints
                                 .oldCopy(own, service, copy)
-                                .thenCompose(
-                                        old ->
-                                                write.apply(scope, shared)
-                                                        .thenCompose(
-                                                                done ->
-                                                                        safePoints
-                                                                                .deleteIfUnchanged(
-                                                                                        old)))
+                                .thenCompose(old ->
+                                        write.apply(scope, shared)
+                                                .thenCompose(
+                                                        done -> safePoints.deleteIfUnchanged(old)))
                                 .thenCompose(done -> write.apply(own, service));
         return ignoringTooLate(written)
                 .thenCompose(done -> safePoints.oldestProtectable(keyspaceId))
@@ -138,12 +134,10 @@ public final class ServiceSafePoints {
         }
         return safePoints
                 .raiseTxnSafePoint(scope, ts)
-                .thenApply(
-                        advance ->
-                                advance.reached() == ts
-                                        ? new MinSafePoint(GcRules.GC_WORKER, ts)
-                                        : new MinSafePoint(
-                                                service(advance.blocker()), advance.reached()));
+                .thenApply(advance ->
+                        advance.reached() == ts
+                                ? new MinSafePoint(GcRules.GC_WORKER, ts)
+                                : new MinSafePoint(service(advance.blocker()), advance.reached()));
     }
 
     private static Bytes service(Optional<Blocker> blocker) {
@@ -153,12 +147,11 @@ public final class ServiceSafePoints {
 
     private static CompletableFuture<?> ignoringTooLate(CompletableFuture<?> update) {
         return update.<Object>thenApply(done -> done)
-                .exceptionallyCompose(
-                        failure ->
-                                KvException.unwrapped(failure) instanceof ApiException refused
-                                                && tooLate(refused)
-                                        ? CompletableFuture.completedFuture("too late")
-                                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        KvException.unwrapped(failure) instanceof ApiException refused
+                                        && tooLate(refused)
+                                ? CompletableFuture.completedFuture("too late")
+                                : CompletableFuture.failedFuture(failure));
     }
 
     private static boolean tooLate(ApiException refused) {

@@ -46,10 +46,9 @@ public final class SurplusHold {
     }
 
     private CompletableFuture<Void> release() {
-        return cluster.query(
-                state -> {
-                    state.cluster().keepSurplusBelow(0);
-                    return null;
-                });
+        return cluster.query(state -> {
+            state.cluster().keepSurplusBelow(0);
+            return null;
+        });
     }
 }

@@ -100,11 +100,10 @@ final class AppendQueue {
         extendPeriod();
         Map<HistoryStream, List<Entry>> entries = new EnumMap<>(HistoryStream.class);
         List<Gap> gaps = new ArrayList<>();
-        backlogs.forEach(
-                (stream, backlog) -> {
-                    entries.put(stream, backlog.entries);
-                    gaps.addAll(backlog.gaps.values());
-                });
+        backlogs.forEach((stream, backlog) -> {
+            entries.put(stream, backlog.entries);
+            gaps.addAll(backlog.gaps.values());
+        });
         List<Period> periods = new ArrayList<>(ended);
         if (current != null) {
             periods.add(current);

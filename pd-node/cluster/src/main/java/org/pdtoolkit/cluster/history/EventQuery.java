@@ -90,11 +90,10 @@ public record EventQuery(
         Map<Cursor, String> copied = collector.visitCopies(replicated);
         List<HistoryEvent> events = new ArrayList<>();
         List<String> recorders = new ArrayList<>();
-        collector.kept.forEach(
-                (cursor, stored) -> {
-                    events.add(EventCodec.decode(cursor.timeMillis(), stored.asByteBuffer()));
-                    recorders.add(copied.getOrDefault(cursor, ""));
-                });
+        collector.kept.forEach((cursor, stored) -> {
+            events.add(EventCodec.decode(cursor.timeMillis(), stored.asByteBuffer()));
+            recorders.add(copied.getOrDefault(cursor, ""));
+        });
         Cursor next = collector.firstOmitted == null ? null : collector.kept.lastKey();
         return new Page(events, recorders, next, new Coverage(periods, gaps));
     }

@@ -56,10 +56,9 @@ public final class MemoryHistory implements History {
     /** Returns all events in append order. */
     public synchronized List<HistoryEvent> events() {
         return entries.stream()
-                .filter(
-                        entry ->
-                                entry.stream() == HistoryStream.EVENTS
-                                        || entry.stream() == HistoryStream.REGION_EVENTS)
+                .filter(entry ->
+                        entry.stream() == HistoryStream.EVENTS
+                                || entry.stream() == HistoryStream.REGION_EVENTS)
                 .map(entry -> EventCodec.decode(entry.timeMillis(), entry.payload().asByteBuffer()))
                 .filter(Objects::nonNull)
                 .toList();

@@ -153,17 +153,16 @@ public final class ReplicatedHistory implements History {
         Map<Bytes, String> names = new LinkedHashMap<>();
         stored.forEach(pair -> names.put(pair.key(), name(prefix, pair)));
         List<Op> writes = new ArrayList<>();
-        batch.forEach(
-                (name, value) -> {
-                    Bytes key = prefix.concat(Bytes.utf8(name));
-                    names.remove(key);
-                    names.put(key, name);
-                    writes.add(Op.Put.of(key, value));
-                });
+        batch.forEach((name, value) -> {
+            Bytes key = prefix.concat(Bytes.utf8(name));
+            names.remove(key);
+            names.put(key, name);
+            writes.add(Op.Put.of(key, value));
+        });
         LIMIT.excess(List.copyOf(names.keySet()), key -> subject(names.get(key))).stream()
                 .limit(DELETES_MAX)
                 .forEach(key -> writes.add(Op.Delete.of(key)));
-        long newest = stored.isEmpty() ? 0 : stored.get(stored.size() - 1).modRevision();
+        long newest = stored.isEmpty() ? 0 : stored.getLast().modRevision();
         Compare unchanged =
                 new Compare(
                         KeyRange.prefix(prefix),

@@ -329,7 +329,7 @@ final class SegmentDirectory {
     private Segment appendTarget(HistoryStream stream, Entry entry) {
         List<Segment> segments = index.segments(stream);
         if (!segments.isEmpty()) {
-            Segment newest = segments.get(segments.size() - 1);
+            Segment newest = segments.getLast();
             if (path.resolve(newest.fileName()).toFile().length() != newest.bytes()) {
                 reconcile();
             } else if (accepts(newest, entry)) {

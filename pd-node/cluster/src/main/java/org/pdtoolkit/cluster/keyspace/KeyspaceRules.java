@@ -131,11 +131,10 @@ final class KeyspaceRules {
         expected.forEach(
                 (name, value) -> requireSetting(name, value, keyspace.getConfigMap().get(name)));
         KeyspaceMeta.Builder changed = keyspace.toBuilder();
-        changes.forEach(
-                (name, value) ->
-                        value.ifPresentOrElse(
-                                present -> changed.putConfig(name, present),
-                                () -> changed.removeConfig(name)));
+        changes.forEach((name, value) ->
+                value.ifPresentOrElse(
+                        present -> changed.putConfig(name, present),
+                        () -> changed.removeConfig(name)));
         KeyspaceMeta result = changed.build();
         if (KeyspaceDirectory.managesOwnGc(result) != KeyspaceDirectory.managesOwnGc(keyspace)) {
             // Reject a switch between unified and keyspace-level GC: the keyspace's barriers and

@@ -74,11 +74,10 @@ public final class Keyspaces {
             OptionalLong wanted, String name, Map<String, String> settings) {
         KeyspaceRules.checkName(name);
         return cluster.change(state -> creation(wanted, name, settings))
-                .thenCompose(
-                        created ->
-                                created.awaitsSplit()
-                                        ? enabledWhenSplit(created.keyspace())
-                                        : CompletableFuture.completedFuture(created.keyspace()));
+                .thenCompose(created ->
+                        created.awaitsSplit()
+                                ? enabledWhenSplit(created.keyspace())
+                                : CompletableFuture.completedFuture(created.keyspace()));
     }
 
     private record Created(KeyspaceMeta keyspace, boolean awaitsSplit) {}
@@ -187,25 +186,23 @@ public final class Keyspaces {
 
     private CompletableFuture<KeyspaceMeta> removeAfterTimeout(KeyspaceMeta keyspace) {
         long id = keyspace.getId();
-        return cluster.change(
-                state -> {
-                    KeyspaceMeta now = directory.get(id).orElse(keyspace);
-                    if (now.getState() != KeyspaceState.DISABLED) {
-                        // Do not remove the keyspace after the split timeout: an administrator
-                        // changed its state during the wait, so it may already have data and GC
-                        // barriers.
-                        return Change.none(now);
-                    }
-                    Change.Writes writes = new Change.Writes();
-                    MetaServiceGroups.of(cluster.records()).updateCounts(now, null, writes);
-                    return writes.delete(KeyPath.keyspaceMetaPath(id))
-                            .delete(KeyPath.KEYSPACE_IDS + keyspace.getName())
-                            .delete(KeyspaceBounds.rulePath(id))
-                            .<KeyspaceMeta>then(
-                                    written -> {
-                                        throw new ApiException(DataErrors.KEYSPACE_SPLIT_TIMEOUT);
-                                    });
-                });
+        return cluster.change(state -> {
+            KeyspaceMeta now = directory.get(id).orElse(keyspace);
+            if (now.getState() != KeyspaceState.DISABLED) {
+                // Do not remove the keyspace after the split timeout: an administrator
+                // changed its state during the wait, so it may already have data and GC
+                // barriers.
+                return Change.none(now);
+            }
+            Change.Writes writes = new Change.Writes();
+            MetaServiceGroups.of(cluster.records()).updateCounts(now, null, writes);
+            return writes.delete(KeyPath.keyspaceMetaPath(id))
+                    .delete(KeyPath.KEYSPACE_IDS + keyspace.getName())
+                    .delete(KeyspaceBounds.rulePath(id))
+                    .<KeyspaceMeta>then(written -> {
+                        throw new ApiException(DataErrors.KEYSPACE_SPLIT_TIMEOUT);
+                    });
+        });
     }
 
     /**
@@ -263,21 +260,18 @@ public final class Keyspaces {
 
     private CompletableFuture<KeyspaceMeta> write(
             Supplier<Optional<KeyspaceMeta>> find, UnaryOperator<KeyspaceMeta> rule) {
-        return cluster.change(
-                state -> {
-                    KeyspaceMeta before =
-                            find.get()
-                                    .orElseThrow(
-                                            () -> new ApiException(DataErrors.KEYSPACE_NOT_FOUND));
-                    KeyspaceMeta after = MetaServiceGroups.withoutAddresses(rule.apply(before));
-                    Change.Writes writes = new Change.Writes();
-                    MetaServiceGroups groups = MetaServiceGroups.of(cluster.records());
-                    groups.updateCounts(before, after, writes);
-                    return writes.put(
-                                    KeyPath.keyspaceMetaPath(after.getId()),
-                                    Bytes.wrap(after.toByteArray()))
-                            .returning(groups.withAddresses(after));
-                });
+        return cluster.change(state -> {
+            KeyspaceMeta before =
+                    find.get().orElseThrow(() -> new ApiException(DataErrors.KEYSPACE_NOT_FOUND));
+            KeyspaceMeta after = MetaServiceGroups.withoutAddresses(rule.apply(before));
+            Change.Writes writes = new Change.Writes();
+            MetaServiceGroups groups = MetaServiceGroups.of(cluster.records());
+            groups.updateCounts(before, after, writes);
+            return writes.put(
+                            KeyPath.keyspaceMetaPath(after.getId()),
+                            Bytes.wrap(after.toByteArray()))
+                    .returning(groups.withAddresses(after));
+        });
     }
 
     /** Returns all meta-service groups, sorted by id. */
@@ -298,10 +292,9 @@ public final class Keyspaces {
     /** Updates the status of a meta-service group. A null argument keeps the current value. */
     public CompletableFuture<Void> updateMetaServiceGroupStatus(
             String id, Integer keyspaceCount, Boolean enabled) {
-        return cluster.change(
-                state ->
-                        MetaServiceGroups.of(cluster.records())
-                                .status(id, keyspaceCount, enabled)
-                                .returning(null));
+        return cluster.change(state ->
+                MetaServiceGroups.of(cluster.records())
+                        .status(id, keyspaceCount, enabled)
+                        .returning(null));
     }
 }

@@ -108,16 +108,15 @@ public final class MetaServiceGroups {
         Change.Writes writes = new Change.Writes();
         Map<String, String> left = new TreeMap<>();
         groups.values().forEach(group -> left.put(group.id(), group.addresses()));
-        changes.forEach(
-                (id, addresses) -> {
-                    if (addresses.isPresent()) {
-                        left.put(id, addresses.get());
-                    } else {
-                        requireUnused(id);
-                        left.remove(id);
-                        writes.delete(KeyPath.metaServiceGroupPath(id));
-                    }
-                });
+        changes.forEach((id, addresses) -> {
+            if (addresses.isPresent()) {
+                left.put(id, addresses.get());
+            } else {
+                requireUnused(id);
+                left.remove(id);
+                writes.delete(KeyPath.metaServiceGroupPath(id));
+            }
+        });
         return writes.put(
                 KeyPath.CONFIG,
                 ConfigDocument.of(records).with(META_SERVICE_GROUPS, left).encode());

@@ -32,11 +32,10 @@ public final class AllocatorReset {
     public CompletableFuture<PdRestore.ResetResult> raiseTimestamps(
             long timestamp, boolean forced) {
         return restore.resetTimestamp(timestamp, forced ? Long.MAX_VALUE : aheadMillis.getAsLong())
-                .thenApply(
-                        lift ->
-                                forced && lift == PdRestore.ResetResult.BEHIND
-                                        ? PdRestore.ResetResult.DONE
-                                        : lift);
+                .thenApply(lift ->
+                        forced && lift == PdRestore.ResetResult.BEHIND
+                                ? PdRestore.ResetResult.DONE
+                                : lift);
     }
 
     /**
@@ -47,10 +46,9 @@ public final class AllocatorReset {
      */
     public CompletableFuture<Boolean> raiseIds(long id) {
         return markers.marked(RestoreMarkers.Marker.SNAPSHOT_RECOVERING)
-                .thenCompose(
-                        marked ->
-                                marked
-                                        ? restore.advanceIdsPast(id).thenApply(done -> true)
-                                        : CompletableFuture.completedFuture(false));
+                .thenCompose(marked ->
+                        marked
+                                ? restore.advanceIdsPast(id).thenApply(done -> true)
+                                : CompletableFuture.completedFuture(false));
     }
 }

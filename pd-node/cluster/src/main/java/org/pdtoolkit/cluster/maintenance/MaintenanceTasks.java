@@ -91,15 +91,14 @@ public final class MaintenanceTasks {
     private CompletableFuture<Map<String, KeyValue>> stored() {
         Bytes prefix = kv.key(KeyPath.MAINTENANCE_TASKS);
         return kv.read(Op.Range.of(KeyRange.prefix(prefix)))
-                .thenApply(
-                        found -> {
-                            Map<String, KeyValue> records = new HashMap<>();
-                            for (KeyValue record : found.pairs()) {
-                                String type = record.key().toUtf8().substring(prefix.size());
-                                records.put(KeyPath.MAINTENANCE_TASKS + type, record);
-                            }
-                            return records;
-                        });
+                .thenApply(found -> {
+                    Map<String, KeyValue> records = new HashMap<>();
+                    for (KeyValue record : found.pairs()) {
+                        String type = record.key().toUtf8().substring(prefix.size());
+                        records.put(KeyPath.MAINTENANCE_TASKS + type, record);
+                    }
+                    return records;
+                });
     }
 
     private static Optional<Task> task(Map<String, KeyValue> records) {
@@ -116,11 +115,10 @@ public final class MaintenanceTasks {
                         Op.Txn.when(
                                 List.of(Compare.absent(key)),
                                 List.of(Op.Put.of(key, task.encoded()))))
-                .thenCompose(
-                        result ->
-                                result.succeeded()
-                                        ? CompletableFuture.completedFuture(Optional.empty())
-                                        : running());
+                .thenCompose(result ->
+                        result.succeeded()
+                                ? CompletableFuture.completedFuture(Optional.empty())
+                                : running());
     }
 
     /**
@@ -128,13 +126,12 @@ public final class MaintenanceTasks {
      * running, even if it did not match.
      */
     public CompletableFuture<Optional<Task>> end(String type, String id) {
-        return stored().thenCompose(
-                        found -> {
-                            Optional<Task> task = task(found);
-                            return task.filter(t -> t.type().equals(type) && t.id().equals(id))
-                                    .map(t -> delete(found).thenApply(done -> task))
-                                    .orElseGet(() -> CompletableFuture.completedFuture(task));
-                        });
+        return stored().thenCompose(found -> {
+            Optional<Task> task = task(found);
+            return task.filter(t -> t.type().equals(type) && t.id().equals(id))
+                    .map(t -> delete(found).thenApply(done -> task))
+                    .orElseGet(() -> CompletableFuture.completedFuture(task));
+        });
     }
 
     /** Deletes the task, unless the record has changed since it was read. */

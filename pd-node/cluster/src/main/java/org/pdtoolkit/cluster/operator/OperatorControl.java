@@ -56,14 +56,13 @@ public final class OperatorControl {
 
     /** Returns the region's running or recently ended operator; fails if there is none. */
     public CompletableFuture<Summary> summary(long regionId) {
-        return cluster.query(
-                state -> {
-                    Operator operator = find(state, regionId);
-                    if (operator == null) {
-                        throw new ApiException(RequestErrors.OPERATOR_NOT_FOUND);
-                    }
-                    return summarize(operator);
-                });
+        return cluster.query(state -> {
+            Operator operator = find(state, regionId);
+            if (operator == null) {
+                throw new ApiException(RequestErrors.OPERATOR_NOT_FOUND);
+            }
+            return summarize(operator);
+        });
     }
 
     /** Returns the operators that have ended since a monotonic time in milliseconds. */
@@ -73,21 +72,19 @@ public final class OperatorControl {
 
     /** Cancels the region's running operator; fails if there is none. */
     public CompletableFuture<Void> cancel(long regionId) {
-        return cluster.query(
-                state -> {
-                    if (!state.operators().cancel(regionId, CancelReason.ADMIN_STOP)) {
-                        throw new ApiException(RequestErrors.OPERATOR_NOT_FOUND);
-                    }
-                    return null;
-                });
+        return cluster.query(state -> {
+            if (!state.operators().cancel(regionId, CancelReason.ADMIN_STOP)) {
+                throw new ApiException(RequestErrors.OPERATOR_NOT_FOUND);
+            }
+            return null;
+        });
     }
 
     public CompletableFuture<Void> cancelAll() {
-        return cluster.query(
-                state -> {
-                    state.operators().cancelAll(CancelReason.ADMIN_STOP);
-                    return null;
-                });
+        return cluster.query(state -> {
+            state.operators().cancelAll(CancelReason.ADMIN_STOP);
+            return null;
+        });
     }
 
     static Operator find(Scheduling state, long regionId) {

@@ -109,14 +109,11 @@ final class RegionDiagnosis {
         }
         return findings.stream()
                 .filter(finding -> finding.cause() == Finding.Cause.PEER_DOWN)
-                .allMatch(
-                        down ->
-                                running.steps().stream()
-                                        .anyMatch(
-                                                step ->
-                                                        step instanceof RemovePeer remove
-                                                                && remove.peer().storeId()
-                                                                        == down.storeId()));
+                .allMatch(down ->
+                        running.steps().stream()
+                                .anyMatch(step ->
+                                        step instanceof RemovePeer remove
+                                                && remove.peer().storeId() == down.storeId()));
     }
 
     private boolean isAway(Peer peer) {
@@ -173,13 +170,9 @@ final class RegionDiagnosis {
         return state.cluster().labels().rulesAt(region).stream()
                 .filter(rule -> !rule.value("schedule").isEmpty())
                 .findFirst()
-                .map(
-                        rule ->
-                                (", set by the label rule "
-                                                + rule.id()
-                                                + " "
-                                                + LabelPurpose.of(rule))
-                                        .strip())
+                .map(rule ->
+                        (", set by the label rule " + rule.id() + " " + LabelPurpose.of(rule))
+                                .strip())
                 .orElse("");
     }
 

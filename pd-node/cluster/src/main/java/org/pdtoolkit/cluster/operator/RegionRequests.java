@@ -42,24 +42,22 @@ public final class RegionRequests {
      * @param limit maximum number of regions per range; 0 or less means all
      */
     public CompletableFuture<Void> accelerate(List<KeySpan> spans, int limit) {
-        return cluster.query(
-                state -> {
-                    for (KeySpan span : spans) {
-                        for (Region region : state.cluster().regions().scan(span, limit)) {
-                            state.patrol().checkSoon(region.id());
-                        }
-                    }
-                    return null;
-                });
+        return cluster.query(state -> {
+            for (KeySpan span : spans) {
+                for (Region region : state.cluster().regions().scan(span, limit)) {
+                    state.patrol().checkSoon(region.id());
+                }
+            }
+            return null;
+        });
     }
 
     /** Returns the region's running or recently ended operator, or null if there is none. */
     public CompletableFuture<OperatorInfo> findOperator(long regionId) {
-        return cluster.query(
-                state -> {
-                    Operator operator = OperatorControl.find(state, regionId);
-                    return operator == null ? null : OperatorInfo.of(operator);
-                });
+        return cluster.query(state -> {
+            Operator operator = OperatorControl.find(state, regionId);
+            return operator == null ? null : OperatorInfo.of(operator);
+        });
     }
 
     /**
@@ -67,10 +65,8 @@ public final class RegionRequests {
      * leader of a bootstrapped cluster.
      */
     public CompletableFuture<Boolean> anyExists(Collection<Long> regionIds) {
-        return cluster.query(
-                state ->
-                        regionIds.stream()
-                                .anyMatch(id -> state.cluster().regions().get(id) != null));
+        return cluster.query(state ->
+                regionIds.stream().anyMatch(id -> state.cluster().regions().get(id) != null));
     }
 
     /**

@@ -78,11 +78,10 @@ public final class RegionSplits {
      */
     public CompletableFuture<Void> report(List<Region> parts) {
         checkNeighbours(parts);
-        return cluster.query(
-                state -> {
-                    observe(state, parts);
-                    return null;
-                });
+        return cluster.query(state -> {
+            observe(state, parts);
+            return null;
+        });
     }
 
     private static boolean checkBatchSplit(Scheduling state) {
@@ -101,27 +100,25 @@ public final class RegionSplits {
         int each = 1 + region.getPeersCount();
         long all = Integer.toUnsignedLong(count) * each;
         return cluster.query(state -> checkSplit(state, region, reason))
-                .thenCompose(
-                        allowed -> {
-                            if (Integer.toUnsignedLong(count) > SPLITS_MAX || all > IDS_MAX) {
-                                throw new ApiException(ErrorCatalogue.ID_EXHAUSTED);
-                            }
-                            return all == 0
-                                    ? CompletableFuture.completedFuture(0L)
-                                    : ids.allocateIds((int) all);
-                        })
-                .thenApply(
-                        last -> {
-                            List<SplitID> split = new ArrayList<>();
-                            for (long id = last - all + 1; split.size() < count; id += each) {
-                                SplitID.Builder one = SplitID.newBuilder().setNewRegionId(id);
-                                for (int peer = 1; peer < each; peer++) {
-                                    one.addNewPeerIds(id + peer);
-                                }
-                                split.add(one.build());
-                            }
-                            return split;
-                        });
+                .thenCompose(allowed -> {
+                    if (Integer.toUnsignedLong(count) > SPLITS_MAX || all > IDS_MAX) {
+                        throw new ApiException(ErrorCatalogue.ID_EXHAUSTED);
+                    }
+                    return all == 0
+                            ? CompletableFuture.completedFuture(0L)
+                            : ids.allocateIds((int) all);
+                })
+                .thenApply(last -> {
+                    List<SplitID> split = new ArrayList<>();
+                    for (long id = last - all + 1; split.size() < count; id += each) {
+                        SplitID.Builder one = SplitID.newBuilder().setNewRegionId(id);
+                        for (int peer = 1; peer < each; peer++) {
+                            one.addNewPeerIds(id + peer);
+                        }
+                        split.add(one.build());
+                    }
+                    return split;
+                });
     }
 
     private boolean checkSplit(Scheduling state, Region region, SplitReason reason) {
@@ -176,19 +173,18 @@ public final class RegionSplits {
     private CompletableFuture<List<SplitID>> recordSplit(
             Region region, SplitReason reason, List<SplitID> split) {
         List<Long> parts = split.stream().map(SplitID::getNewRegionId).toList();
-        return cluster.query(
-                state -> {
-                    List<Long> all = new ArrayList<>(parts);
-                    all.add(region.getId());
-                    state.onSplitApproved(region.getId(), region.getRegionEpoch().getVersion());
-                    state.patrol().check().split(all);
-                    all.forEach(state.patrol()::checkSoon);
-                    if (reason == SplitReason.LOAD) {
-                        state.splitScatter()
-                                .split(region.getId(), region.getRegionEpoch().getVersion(), parts);
-                    }
-                    return split;
-                });
+        return cluster.query(state -> {
+            List<Long> all = new ArrayList<>(parts);
+            all.add(region.getId());
+            state.onSplitApproved(region.getId(), region.getRegionEpoch().getVersion());
+            state.patrol().check().split(all);
+            all.forEach(state.patrol()::checkSoon);
+            if (reason == SplitReason.LOAD) {
+                state.splitScatter()
+                        .split(region.getId(), region.getRegionEpoch().getVersion(), parts);
+            }
+            return split;
+        });
     }
 
     /**

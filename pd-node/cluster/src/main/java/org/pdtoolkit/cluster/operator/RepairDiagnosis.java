@@ -196,13 +196,12 @@ final class RepairDiagnosis {
                         + " because the restore or forced start may have lost its rule";
         return Replicas.fit(cluster, region).orphans().stream()
                 .filter(peer -> Replicas.keptAfterRecovery(cluster, region, peer))
-                .map(
-                        peer ->
-                                Finding.of(SOURCE, Cause.REPAIR_DISABLED, text)
-                                        .onStore(peer.storeId())
-                                        .blocks(
-                                                "set lost rules again; 'pdctl gc-state hold'"
-                                                        + " shows the hold's end"))
+                .map(peer ->
+                        Finding.of(SOURCE, Cause.REPAIR_DISABLED, text)
+                                .onStore(peer.storeId())
+                                .blocks(
+                                        "set lost rules again; 'pdctl gc-state hold'"
+                                                + " shows the hold's end"))
                 .toList();
     }
 
@@ -244,12 +243,11 @@ final class RepairDiagnosis {
                 Long.toUnsignedString(region.id()) + " " + Long.toUnsignedString(peer.storeId());
         return MissingPeer.replacing(cluster, region, peer)
                 .map(MissingPeer::target)
-                .map(
-                        target ->
-                                "move it: pdctl operator add transfer-peer "
-                                        + where
-                                        + " "
-                                        + Long.toUnsignedString(target.id()))
+                .map(target ->
+                        "move it: pdctl operator add transfer-peer "
+                                + where
+                                + " "
+                                + Long.toUnsignedString(target.id()))
                 .orElse(
                         "remove it, so that PD adds a new one: pdctl operator add remove-peer "
                                 + where);

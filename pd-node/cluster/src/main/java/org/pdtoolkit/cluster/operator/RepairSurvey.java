@@ -90,22 +90,18 @@ public final class RepairSurvey {
             Scope scope,
             Function<Supplier<List<Region>>, CompletableFuture<List<Region>>> background) {
         return cluster.query(this::begin)
-                .thenCompose(
-                        query ->
-                                scope == Scope.NONE
-                                        ? CompletableFuture.completedFuture(List.<Region>of())
-                                        : background.apply(
-                                                () ->
-                                                        query.first(KeySpan.ALL, regionsMax)
-                                                                .regions()))
+                .thenCompose(query ->
+                        scope == Scope.NONE
+                                ? CompletableFuture.completedFuture(List.<Region>of())
+                                : background.apply(
+                                        () -> query.first(KeySpan.ALL, regionsMax).regions()))
                 .thenCompose(this::diagnose)
-                .thenCompose(
-                        done ->
-                                scope == Scope.ALL
-                                                && Set.of(RepairState.DEFERRED)
-                                                        .containsAll(repairs.keySet())
-                                        ? cluster.inSteps(this::checkSome)
-                                        : CompletableFuture.completedFuture(null))
+                .thenCompose(done ->
+                        scope == Scope.ALL
+                                        && Set.of(RepairState.DEFERRED)
+                                                .containsAll(repairs.keySet())
+                                ? cluster.inSteps(this::checkSome)
+                                : CompletableFuture.completedFuture(null))
                 .thenApply(done -> new Result(unreported, holes, complete, repairs));
     }
 
@@ -125,21 +121,18 @@ public final class RepairSurvey {
     private CompletableFuture<Void> diagnose(List<Region> scanned) {
         complete = scanned.size() < regionsMax;
         Iterator<Region> next = scanned.iterator();
-        return cluster.inSteps(
-                state -> {
-                    for (int more = 1 + regionsPerTask(state) / 10;
-                            more > 0 && next.hasNext();
-                            more--) {
-                        // The region may have changed since the scan.
-                        Region region = state.cluster().regions().get(next.next().id());
-                        if (region != null
-                                && state.cluster().regions().reported(region)
-                                && unhealthy.accepts(region)) {
-                            add(state, region);
-                        }
-                    }
-                    return next.hasNext();
-                });
+        return cluster.inSteps(state -> {
+            for (int more = 1 + regionsPerTask(state) / 10; more > 0 && next.hasNext(); more--) {
+                // The region may have changed since the scan.
+                Region region = state.cluster().regions().get(next.next().id());
+                if (region != null
+                        && state.cluster().regions().reported(region)
+                        && unhealthy.accepts(region)) {
+                    add(state, region);
+                }
+            }
+            return next.hasNext();
+        });
     }
 
     private static int regionsPerTask(Scheduling state) {
@@ -162,10 +155,10 @@ public final class RepairSurvey {
             add(state, found);
             return false;
         }
-        if (some.size() < limit || some.get(some.size() - 1).endKey().isEmpty()) {
+        if (some.size() < limit || some.getLast().endKey().isEmpty()) {
             return false;
         }
-        left = new KeySpan(some.get(some.size() - 1).endKey(), left.end());
+        left = new KeySpan(some.getLast().endKey(), left.end());
         return true;
     }
 }

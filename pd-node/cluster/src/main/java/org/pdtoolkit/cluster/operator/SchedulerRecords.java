@@ -62,21 +62,20 @@ public final class SchedulerRecords implements RecordReader {
         Map<String, Map<String, Object>> configs = new TreeMap<>();
         Set<String> invalid = new TreeSet<>();
         records.under(KeyPath.SCHEDULER_CONFIGS)
-                .forEach(
-                        (path, json) -> {
-                            String name = path.substring(KeyPath.SCHEDULER_CONFIGS.length());
-                            try {
-                                configs.put(name, parse(name, json));
-                            } catch (IllegalArgumentException | SchedulerRequestException e) {
-                                invalid.add(name);
-                                failures.invalidRecord(
-                                        path,
-                                        e.getMessage()
-                                                + "; set the configuration of "
-                                                + name
-                                                + " again, or remove the scheduler");
-                            }
-                        });
+                .forEach((path, json) -> {
+                    String name = path.substring(KeyPath.SCHEDULER_CONFIGS.length());
+                    try {
+                        configs.put(name, parse(name, json));
+                    } catch (IllegalArgumentException | SchedulerRequestException e) {
+                        invalid.add(name);
+                        failures.invalidRecord(
+                                path,
+                                e.getMessage()
+                                        + "; set the configuration of "
+                                        + name
+                                        + " again, or remove the scheduler");
+                    }
+                });
         List<String> problems =
                 into.schedulers()
                         .applyPersisted(
@@ -135,14 +134,13 @@ public final class SchedulerRecords implements RecordReader {
     /** Adds the writes for the given configurations. An empty configuration deletes its record. */
     public static Change.Writes writes(
             Map<String, Map<String, Object>> configs, Change.Writes writes) {
-        configs.forEach(
-                (name, config) -> {
-                    if (config.isEmpty()) {
-                        writes.delete(KeyPath.SCHEDULER_CONFIGS + name);
-                    } else {
-                        writes.put(KeyPath.SCHEDULER_CONFIGS + name, JsonTree.encode(config));
-                    }
-                });
+        configs.forEach((name, config) -> {
+            if (config.isEmpty()) {
+                writes.delete(KeyPath.SCHEDULER_CONFIGS + name);
+            } else {
+                writes.put(KeyPath.SCHEDULER_CONFIGS + name, JsonTree.encode(config));
+            }
+        });
         return writes;
     }
 }

@@ -113,13 +113,10 @@ public final class SchedulerRequests {
     }
 
     public CompletableFuture<String> configure(String name, SchedulerOptions options) {
-        return cluster.change(
-                state ->
-                        persist(
-                                state.schedulers()
-                                        .configure(
-                                                PdRelease.currentSchedulerName(name),
-                                                options.json())));
+        return cluster.change(state ->
+                persist(
+                        state.schedulers()
+                                .configure(PdRelease.currentSchedulerName(name), options.json())));
     }
 
     /**
@@ -139,11 +136,10 @@ public final class SchedulerRequests {
 
     /** Pauses a scheduler, or resumes it if {@code seconds} is 0. */
     public CompletableFuture<Void> pause(String name, long seconds) {
-        return cluster.query(
-                state -> {
-                    state.schedulers().pause(PdRelease.currentSchedulerName(name), seconds);
-                    return null;
-                });
+        return cluster.query(state -> {
+            state.schedulers().pause(PdRelease.currentSchedulerName(name), seconds);
+            return null;
+        });
     }
 
     /**
@@ -156,17 +152,16 @@ public final class SchedulerRequests {
         if (DIAGNOSABLE.stream().noneMatch(type -> type.text().equals(name))) {
             throw new ApiException(RequestErrors.SCHEDULER_UNDIAGNOSABLE, name);
         }
-        return cluster.query(
-                state -> {
-                    if (!state.cluster().settings().enabled(Setting.ENABLE_DIAGNOSTIC)) {
-                        throw new ApiException(RequestErrors.DIAGNOSTIC_DISABLED);
-                    }
-                    Diagnosis found = state.schedulers().diagnosis(name);
-                    long now = state.cluster().now();
-                    return found != null
-                            ? found
-                            : new Diagnosis(name, Diagnosis.Status.PENDING, "", now, Map.of());
-                });
+        return cluster.query(state -> {
+            if (!state.cluster().settings().enabled(Setting.ENABLE_DIAGNOSTIC)) {
+                throw new ApiException(RequestErrors.DIAGNOSTIC_DISABLED);
+            }
+            Diagnosis found = state.schedulers().diagnosis(name);
+            long now = state.cluster().now();
+            return found != null
+                    ? found
+                    : new Diagnosis(name, Diagnosis.Status.PENDING, "", now, Map.of());
+        });
     }
 
     /** Returns the monotonic time at which a checker's pause ends; empty if it is not paused. */
@@ -176,11 +171,10 @@ public final class SchedulerRequests {
 
     /** Pauses a checker, or resumes it if {@code seconds} is 0. */
     public CompletableFuture<Void> pauseChecker(String name, long seconds) {
-        return cluster.query(
-                state -> {
-                    state.patrol().check().pause(checker(name), seconds * 1_000);
-                    return null;
-                });
+        return cluster.query(state -> {
+            state.patrol().check().pause(checker(name), seconds * 1_000);
+            return null;
+        });
     }
 
     private static Checker checker(String name) {

@@ -21,14 +21,13 @@ public final class StoreMoves {
 
     /** Returns the number of each move among the operators that ended since a monotonic time. */
     public static CompletableFuture<Map<Move, Long>> since(PdScheduling cluster, long millis) {
-        return cluster.query(
-                state -> {
-                    Map<Move, Long> counts = new LinkedHashMap<>();
-                    for (Operator operator : state.operators().records(millis)) {
-                        of(operator.steps()).forEach(move -> counts.merge(move, 1L, Long::sum));
-                    }
-                    return counts;
-                });
+        return cluster.query(state -> {
+            Map<Move, Long> counts = new LinkedHashMap<>();
+            for (Operator operator : state.operators().records(millis)) {
+                of(operator.steps()).forEach(move -> counts.merge(move, 1L, Long::sum));
+            }
+            return counts;
+        });
     }
 
     static List<Move> of(List<Step> steps) {

@@ -63,15 +63,14 @@ final class TargetDiagnosis {
         }
         Map<Reason, List<Long>> candidates = new EnumMap<>(Reason.class);
         peer.skipped()
-                .forEach(
-                        (id, reason) -> {
-                            boolean free = region.peerOn(id) == null;
-                            if (free
-                                    && matches(cluster.stores().get(id))
-                                    && reason.temporary() == peer.temporary()) {
-                                candidates.computeIfAbsent(reason, r -> new ArrayList<>()).add(id);
-                            }
-                        });
+                .forEach((id, reason) -> {
+                    boolean free = region.peerOn(id) == null;
+                    if (free
+                            && matches(cluster.stores().get(id))
+                            && reason.temporary() == peer.temporary()) {
+                        candidates.computeIfAbsent(reason, r -> new ArrayList<>()).add(id);
+                    }
+                });
         if (candidates.isEmpty()) {
             return List.of(isCrowded() ? crowded() : tooFewStores());
         }
@@ -133,10 +132,9 @@ final class TargetDiagnosis {
                 && cluster.assess(store).connected()
                 && rule.isolates()
                 && Replicas.fit(cluster, region).rules().stream()
-                        .anyMatch(
-                                served ->
-                                        served.stores().contains(store)
-                                                && !served.isolated().contains(store));
+                        .anyMatch(served ->
+                                served.stores().contains(store)
+                                        && !served.isolated().contains(store));
     }
 
     private Finding crowded() {

@@ -85,11 +85,10 @@ public final class ConfigDocument {
         Map<String, Object> tree = new LinkedHashMap<>(object(parsed.value()));
         boolean lostSection =
                 tree.entrySet()
-                        .removeIf(
-                                section ->
-                                        ConfigTable.hasSection(section.getKey())
-                                                && section.getValue() != null
-                                                && !(section.getValue() instanceof Map<?, ?>));
+                        .removeIf(section ->
+                                ConfigTable.hasSection(section.getKey())
+                                        && section.getValue() != null
+                                        && !(section.getValue() instanceof Map<?, ?>));
         ConfigDocument document = new ConfigDocument(tree);
         boolean intact =
                 parsed.complete()
@@ -326,11 +325,10 @@ public final class ConfigDocument {
     public ConfigDocument withStoreLimits(Map<Long, StoreLimit> limits) {
         Object before = Objects.requireNonNullElse(stored(STORE_LIMIT.names()), Map.of());
         Map<String, Object> all = new TreeMap<>(object(before));
-        limits.forEach(
-                (storeId, limit) ->
-                        all.compute(
-                                Long.toUnsignedString(storeId),
-                                (id, old) -> limit == null ? null : checked(limit)));
+        limits.forEach((storeId, limit) ->
+                all.compute(
+                        Long.toUnsignedString(storeId),
+                        (id, old) -> limit == null ? null : checked(limit)));
         // Compare the encoded JSON, not the maps: a rate of 15.0 is parsed back as a Long, which
         // does not equal the Double.
         boolean unchanged = JsonTree.encode(all).equals(JsonTree.encode(before));

@@ -35,11 +35,10 @@ public final class SerialQueue {
             if (waiting.size() >= waitingMax) {
                 return CompletableFuture.failedFuture(busy());
             }
-            waiting.add(
-                    () -> {
-                        turn.complete(null);
-                        return result;
-                    });
+            waiting.add(() -> {
+                turn.complete(null);
+                return result;
+            });
             if (running) {
                 return response;
             }

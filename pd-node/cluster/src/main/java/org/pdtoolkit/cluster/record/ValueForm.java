@@ -178,24 +178,23 @@ public enum ValueForm {
         if (!(json instanceof Map<?, ?> stores)) {
             return typeMismatch(json, field);
         }
-        stores.forEach(
-                (id, limit) -> {
-                    if ((limit != null && !(limit instanceof Map<?, ?>))
-                            || !((String) id).matches("\\d{1,20}")) {
-                        typeMismatch(limit, field);
-                        return;
-                    }
-                    Map<String, Object> rates = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-                    if (limit instanceof Map<?, ?> given) {
-                        given.forEach((name, rate) -> rates.put((String) name, rate));
-                    }
-                    Map<String, Object> kept = new LinkedHashMap<>();
-                    for (String name : List.of("add-peer", "remove-peer")) {
-                        Object rate = rates.get(name);
-                        kept.put(name, FLOAT64.read(rate, field + "." + name, 0L));
-                    }
-                    limits.put((String) id, kept);
-                });
+        stores.forEach((id, limit) -> {
+            if ((limit != null && !(limit instanceof Map<?, ?>))
+                    || !((String) id).matches("\\d{1,20}")) {
+                typeMismatch(limit, field);
+                return;
+            }
+            Map<String, Object> rates = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+            if (limit instanceof Map<?, ?> given) {
+                given.forEach((name, rate) -> rates.put((String) name, rate));
+            }
+            Map<String, Object> kept = new LinkedHashMap<>();
+            for (String name : List.of("add-peer", "remove-peer")) {
+                Object rate = rates.get(name);
+                kept.put(name, FLOAT64.read(rate, field + "." + name, 0L));
+            }
+            limits.put((String) id, kept);
+        });
         return limits;
     }
 }

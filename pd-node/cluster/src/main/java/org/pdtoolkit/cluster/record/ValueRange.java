@@ -220,10 +220,8 @@ public record ValueRange(
                         return null;
                     }
                     Map<String, Object> kept = new LinkedHashMap<>();
-                    all.forEach(
-                            (key, item) ->
-                                    kept.compute(
-                                            (String) key, (id, none) -> nearest.apply(id, item)));
+                    all.forEach((key, item) ->
+                            kept.compute((String) key, (id, none) -> nearest.apply(id, item)));
                     return kept;
                 };
         return new ValueRange(

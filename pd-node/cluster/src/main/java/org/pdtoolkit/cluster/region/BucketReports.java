@@ -80,7 +80,7 @@ public final class BucketReports {
      * stands for the end of the key space.
      */
     private static boolean ascending(List<Bytes> keys) {
-        int end = keys.get(keys.size() - 1).isEmpty() ? keys.size() - 1 : keys.size();
+        int end = keys.getLast().isEmpty() ? keys.size() - 1 : keys.size();
         return IntStream.range(1, end).allMatch(i -> keys.get(i - 1).compareTo(keys.get(i)) < 0);
     }
 

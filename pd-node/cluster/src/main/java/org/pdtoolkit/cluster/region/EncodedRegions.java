@@ -125,7 +125,7 @@ final class EncodedRegions implements KeyOrder.Keys {
             }
         }
         while (chunks.size() > (end >>> Integer.SIZE) + 1) {
-            chunks.remove(chunks.size() - 1);
+            chunks.removeLast();
         }
     }
 

@@ -96,25 +96,20 @@ public final class HotRegionStorage {
         // The encoding does not use the executor, where slow queries could delay or reject it.
         logFailure(
                 cluster.query(state -> takeSample(state, now))
-                        .thenAccept(
-                                sample ->
-                                        HotRegionCodec.encode(
-                                                sample,
-                                                record ->
-                                                        history.append(
-                                                                HistoryStream.HOT_REGIONS,
-                                                                now,
-                                                                record))));
+                        .thenAccept(sample ->
+                                HotRegionCodec.encode(
+                                        sample,
+                                        record ->
+                                                history.append(
+                                                        HistoryStream.HOT_REGIONS, now, record))));
     }
 
     private static void logFailure(CompletableFuture<Void> task) {
-        task.whenComplete(
-                (done, failure) -> {
-                    if (failure != null) {
-                        LOG.debug(
-                                "skipped a step of the hot region history: {}", failure.toString());
-                    }
-                });
+        task.whenComplete((done, failure) -> {
+            if (failure != null) {
+                LOG.debug("skipped a step of the hot region history: {}", failure.toString());
+            }
+        });
     }
 
     /** Reads the setting from the local replica, because followers expire their samples too. */

@@ -192,24 +192,22 @@ public final class RegionPersister {
         EncodedRegions records = new EncodedRegions();
         RegionCodec fields = new RegionCodec();
         RegionStore.Loaded result =
-                store.load(
-                        (id, value) -> {
-                            add(id, value, records, fields);
-                            if (records.count() % HEAP_CHECK_EVERY == 0) {
-                                readCount = records.count();
-                                checkHeap(new RegionHeap(records.count(), records.keyBytes()));
-                            }
-                        });
+                store.load((id, value) -> {
+                    add(id, value, records, fields);
+                    if (records.count() % HEAP_CHECK_EVERY == 0) {
+                        readCount = records.count();
+                        checkHeap(new RegionHeap(records.count(), records.keyBytes()));
+                    }
+                });
         readCount = records.count();
         consumer.accept(decodeInKeyOrder(records));
         result.damage()
-                .ifPresent(
-                        damage ->
-                                LOG.warn(
-                                        "skipped damaged data in the region files: {};"
-                                                + " the missing regions are restored from"
-                                                + " heartbeats",
-                                        damage));
+                .ifPresent(damage ->
+                        LOG.warn(
+                                "skipped damaged data in the region files: {};"
+                                        + " the missing regions are restored from"
+                                        + " heartbeats",
+                                damage));
         if (result.regions() > 0) {
             LOG.info("loaded regions from disk: count={}", result.regions());
         }

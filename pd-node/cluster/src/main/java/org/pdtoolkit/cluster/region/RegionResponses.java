@@ -121,17 +121,16 @@ public final class RegionResponses {
         ProtoWriter out = begin(header, (long) REGION_BYTES * regions.size());
         packed(out, QueryRegionResponse.KEY_ID_MAP_FIELD_NUMBER, byKey);
         packed(out, QueryRegionResponse.PREV_KEY_ID_MAP_FIELD_NUMBER, byPreviousKey);
-        regions.forEach(
-                (id, region) -> {
-                    int entry = out.begin(QueryRegionResponse.REGIONS_BY_ID_FIELD_NUMBER);
-                    out.number(MAP_KEY_FIELD, id);
-                    int value = out.begin(MAP_VALUE_FIELD);
-                    if (region != null) {
-                        describe(out, NESTED, region, buckets);
-                    }
-                    out.end(value);
-                    out.end(entry);
-                });
+        regions.forEach((id, region) -> {
+            int entry = out.begin(QueryRegionResponse.REGIONS_BY_ID_FIELD_NUMBER);
+            out.number(MAP_KEY_FIELD, id);
+            int value = out.begin(MAP_VALUE_FIELD);
+            if (region != null) {
+                describe(out, NESTED, region, buckets);
+            }
+            out.end(value);
+            out.end(entry);
+        });
         return out.toArray();
     }
 

@@ -151,7 +151,7 @@ public final class RegionStatistics {
             if (some.size() < REGIONS_PER_TASK) {
                 return false;
             }
-            Bytes reached = some.get(some.size() - 1).endKey();
+            Bytes reached = some.getLast().endKey();
             if (reached.isEmpty() || !left.contains(reached)) {
                 return false;
             }
@@ -165,20 +165,18 @@ public final class RegionStatistics {
      * not exist.
      */
     public CompletableFuture<List<Long>> storeIds(List<Long> wanted) {
-        return cluster.query(
-                state -> {
-                    for (long id : wanted) {
-                        if (state.cluster().stores().get(id) == null) {
-                            throw new ApiException(
-                                    RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
-                        }
-                    }
-                    Set<Long> selected = Set.copyOf(wanted);
-                    return state.cluster().stores().all().stream()
-                            .map(Store::id)
-                            .filter(id -> selected.isEmpty() || selected.contains(id))
-                            .toList();
-                });
+        return cluster.query(state -> {
+            for (long id : wanted) {
+                if (state.cluster().stores().get(id) == null) {
+                    throw new ApiException(RequestErrors.STORE_UNKNOWN, Long.toUnsignedString(id));
+                }
+            }
+            Set<Long> selected = Set.copyOf(wanted);
+            return state.cluster().stores().all().stream()
+                    .map(Store::id)
+                    .filter(id -> selected.isEmpty() || selected.contains(id))
+                    .toList();
+        });
     }
 
     /**
@@ -190,17 +188,16 @@ public final class RegionStatistics {
     public CompletableFuture<Void> forEachHotStore(
             HotList list, List<Long> storeIds, Consumer<HotStore> action) {
         Iterator<Long> ids = storeIds.iterator();
-        return cluster.inSteps(
-                state -> {
-                    List<Store> some = nextStores(state, ids);
-                    HotPeers hot = state.cluster().hot();
-                    List<StoreLoad> loads =
-                            list.leadersOnly()
-                                    ? hot.leaderLoads(list.traffic(), some)
-                                    : hot.peerLoads(list.traffic(), some);
-                    loads.forEach(load -> action.accept(hotStore(state.cluster(), load)));
-                    return ids.hasNext();
-                });
+        return cluster.inSteps(state -> {
+            List<Store> some = nextStores(state, ids);
+            HotPeers hot = state.cluster().hot();
+            List<StoreLoad> loads =
+                    list.leadersOnly()
+                            ? hot.leaderLoads(list.traffic(), some)
+                            : hot.peerLoads(list.traffic(), some);
+            loads.forEach(load -> action.accept(hotStore(state.cluster(), load)));
+            return ids.hasNext();
+        });
     }
 
     /** Takes the stores for one task, and skips those that were deleted meanwhile. */
@@ -258,12 +255,11 @@ public final class RegionStatistics {
      * region id.
      */
     public CompletableFuture<Map<Long, List<HotBuckets.Bucket>>> hotBuckets() {
-        return cluster.query(
-                state -> {
-                    Settings settings = state.cluster().settings();
-                    long threshold = settings.count(Setting.HOT_REGION_CACHE_HITS_THRESHOLD);
-                    return state.cluster().hot().buckets().all(threshold);
-                });
+        return cluster.query(state -> {
+            Settings settings = state.cluster().settings();
+            long threshold = settings.count(Setting.HOT_REGION_CACHE_HITS_THRESHOLD);
+            return state.cluster().hot().buckets().all(threshold);
+        });
     }
 
     /**
@@ -275,19 +271,13 @@ public final class RegionStatistics {
     public CompletableFuture<HotLoads> hotLoads(String engine) {
         HotLoads all = new HotLoads(new TreeMap<>(), new HashMap<>());
         return storeIds(List.of())
-                .thenCompose(
-                        ids -> {
-                            Iterator<Long> left = ids.iterator();
-                            return cluster.inSteps(
-                                    state -> {
-                                        addLoads(
-                                                all,
-                                                state.cluster(),
-                                                nextStores(state, left),
-                                                engine);
-                                        return left.hasNext();
-                                    });
-                        })
+                .thenCompose(ids -> {
+                    Iterator<Long> left = ids.iterator();
+                    return cluster.inSteps(state -> {
+                        addLoads(all, state.cluster(), nextStores(state, left), engine);
+                        return left.hasNext();
+                    });
+                })
                 .thenApply(done -> all);
     }
 

@@ -65,12 +65,10 @@ public final class RegionSyncBuffer {
      * @param from the index of the first change that the follower lacks; 0 requests a full sync
      */
     public CompletableFuture<SyncStart> startSync(PdScheduling cluster, long from) {
-        return cluster.query(
-                state ->
-                        from != 0 && since(from, 1) != null
-                                ? new SyncStart(from, null, from == next())
-                                : new SyncStart(
-                                        next(), state.cluster().regions().snapshot(), false));
+        return cluster.query(state ->
+                from != 0 && since(from, 1) != null
+                        ? new SyncStart(from, null, from == next())
+                        : new SyncStart(next(), state.cluster().regions().snapshot(), false));
     }
 
     /** Returns the index of the next change. */

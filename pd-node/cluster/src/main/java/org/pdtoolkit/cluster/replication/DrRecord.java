@@ -78,11 +78,9 @@ final class DrRecord {
         }
         DrState state =
                 DrState.of(String.valueOf(fields.get("state")))
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "unknown replication state "
-                                                        + fields.get("state")));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "unknown replication state " + fields.get("state")));
         long id = fields.get("state_id") instanceof Number number ? number.longValue() : 0;
         long since = fields.get(since(state)) instanceof String text ? millis(text) : 0;
         List<Long> stores = new ArrayList<>();

@@ -53,11 +53,10 @@ public final class DrStateFile {
         var unused =
                 local(KeyPath.CONFIG)
                         .thenCombineAsync(local(KeyPath.DR_STATE), this::follow, writer)
-                        .exceptionally(
-                                failure -> {
-                                    LOG.debug("failed to update {}: {}", file, failure.toString());
-                                    return null;
-                                });
+                        .exceptionally(failure -> {
+                            LOG.debug("failed to update {}: {}", file, failure.toString());
+                            return null;
+                        });
     }
 
     /**

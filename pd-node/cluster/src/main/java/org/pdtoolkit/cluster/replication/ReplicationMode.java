@@ -128,12 +128,11 @@ public final class ReplicationMode {
                         .setLabelKey(settings.places().label())
                         .setWaitSyncTimeoutHint(WAIT_SYNC_SECONDS);
         DrRecord.of(records)
-                .ifPresent(
-                        status ->
-                                told.setState(wire(status.state()))
-                                        .setStateId(status.id())
-                                        .addAllAvailableStores(status.availableStores())
-                                        .setPauseRegionSplit(splitsPaused(settings, status)));
+                .ifPresent(status ->
+                        told.setState(wire(status.state()))
+                                .setStateId(status.id())
+                                .addAllAvailableStores(status.availableStores())
+                                .setPauseRegionSplit(splitsPaused(settings, status)));
         return ReplicationStatus.newBuilder()
                 .setMode(org.pdtoolkit.wire.replication_modepb.ReplicationMode.DR_AUTO_SYNC)
                 .setDrAutoSync(told)
@@ -186,11 +185,10 @@ public final class ReplicationMode {
         if (recovery.statusId() != 0) {
             boolean both = status.getState() == RegionReplicationState.INTEGRITY_OVER_LABEL;
             var unused =
-                    cluster.query(
-                            state -> {
-                                recovery.reported(regionId, status.getStateId(), both);
-                                return null;
-                            });
+                    cluster.query(state -> {
+                        recovery.reported(regionId, status.getStateId(), both);
+                        return null;
+                    });
         }
     }
 
@@ -206,13 +204,10 @@ public final class ReplicationMode {
         var unused =
                 cluster.query(this::next)
                         .thenAccept(move -> move.ifPresent(this::enter))
-                        .exceptionally(
-                                failure -> {
-                                    LOG.debug(
-                                            "skipped a replication state check: {}",
-                                            failure.toString());
-                                    return null;
-                                });
+                        .exceptionally(failure -> {
+                            LOG.debug("skipped a replication state check: {}", failure.toString());
+                            return null;
+                        });
     }
 
     /** Returns the number of DR state checks so far. Checks run only in dr-auto-sync mode. */
@@ -277,24 +272,22 @@ public final class ReplicationMode {
         entering =
                 ids.allocateIds(1)
                         .thenCompose(id -> cluster.change(state -> entered(move, id)))
-                        .handle(
-                                (done, failure) -> {
-                                    if (failure == null) {
-                                        failures.set(0);
-                                        LOG.info(
-                                                "dr-auto-sync changed its replication"
-                                                        + " state: state={}",
-                                                move.to().text());
-                                    } else {
-                                        delayRetry();
-                                        LOG.warn(
-                                                "dr-auto-sync failed to change its"
-                                                        + " replication state: state={}: {}",
-                                                move.to().text(),
-                                                failure.toString());
-                                    }
-                                    return null;
-                                });
+                        .handle((done, failure) -> {
+                            if (failure == null) {
+                                failures.set(0);
+                                LOG.info(
+                                        "dr-auto-sync changed its replication" + " state: state={}",
+                                        move.to().text());
+                            } else {
+                                delayRetry();
+                                LOG.warn(
+                                        "dr-auto-sync failed to change its"
+                                                + " replication state: state={}: {}",
+                                        move.to().text(),
+                                        failure.toString());
+                            }
+                            return null;
+                        });
     }
 
     private void delayRetry() {

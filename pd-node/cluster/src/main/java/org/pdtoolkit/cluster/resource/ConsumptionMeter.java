@@ -96,18 +96,17 @@ final class ConsumptionMeter {
             workloads.clear();
         }
         Map<Workload, Totals> totals = new EnumMap<>(Workload.class);
-        workloads.forEach(
-                (workload, sums) -> {
-                    sums.sqlUnits += sums.unpricedMillis * cpuCost;
-                    sums.unpricedMillis = 0;
-                    totals.put(
-                            workload,
-                            new Totals(
-                                    sums.reported.build(),
-                                    sums.kvCpuMillis,
-                                    sums.sqlCpuMillis,
-                                    sums.sqlUnits));
-                });
+        workloads.forEach((workload, sums) -> {
+            sums.sqlUnits += sums.unpricedMillis * cpuCost;
+            sums.unpricedMillis = 0;
+            totals.put(
+                    workload,
+                    new Totals(
+                            sums.reported.build(),
+                            sums.kvCpuMillis,
+                            sums.sqlCpuMillis,
+                            sums.sqlUnits));
+        });
         return totals;
     }
 

@@ -199,12 +199,11 @@ final class GroupTokens {
 
     /** Gives the shares of the clients that have gone to the others. */
     void releaseGoneClients(long nowMillis) {
-        demands.forEach(
-                (id, demand) -> {
-                    if (demand.dropIfGone(nowMillis)) {
-                        clients.remove(id);
-                    }
-                });
+        demands.forEach((id, demand) -> {
+            if (demand.dropIfGone(nowMillis)) {
+                clients.remove(id);
+            }
+        });
     }
 
     /** Releases unused shares, and removes clients that have been silent for ten minutes. */
@@ -225,11 +224,10 @@ final class GroupTokens {
                 .filter(client -> client.getKey() != kept)
                 .min(Comparator.comparingLong(client -> client.getValue().lastRequestMillis()))
                 .map(Map.Entry::getKey)
-                .ifPresent(
-                        id -> {
-                            demands.remove(id);
-                            clients.remove(id);
-                        });
+                .ifPresent(id -> {
+                    demands.remove(id);
+                    clients.remove(id);
+                });
     }
 
     /**

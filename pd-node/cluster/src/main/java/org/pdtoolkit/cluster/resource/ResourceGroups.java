@@ -117,12 +117,11 @@ public final class ResourceGroups implements LeaderService {
         clientBudget.recount(0);
         CompletableFuture.completedFuture(begun)
                 .thenCompose(this::load)
-                .whenComplete(
-                        (written, failure) ->
-                                done.accept(
-                                        failure == null
-                                                ? null
-                                                : KvException.unwrapped(failure).getMessage()));
+                .whenComplete((written, failure) ->
+                        done.accept(
+                                failure == null
+                                        ? null
+                                        : KvException.unwrapped(failure).getMessage()));
     }
 
     /**
@@ -240,21 +239,19 @@ public final class ResourceGroups implements LeaderService {
             return raced;
         }
         if (!unreadable.contains(id.settingsKey())) {
-            changes.submit(
-                            () ->
-                                    now.groups().get(id) == fresh
-                                            ? write(now, stored(id, fresh))
-                                            : CompletableFuture.<Void>completedFuture(null))
-                    .exceptionally(
-                            failure -> {
-                                LOG.debug(
-                                        "failed to persist the default resource group of"
-                                                + " keyspace {}: {}",
-                                        keyspace,
-                                        failure.toString());
-                                now.groups().remove(id, fresh);
-                                return null;
-                            });
+            changes.submit(() ->
+                            now.groups().get(id) == fresh
+                                    ? write(now, stored(id, fresh))
+                                    : CompletableFuture.<Void>completedFuture(null))
+                    .exceptionally(failure -> {
+                        LOG.debug(
+                                "failed to persist the default resource group of"
+                                        + " keyspace {}: {}",
+                                keyspace,
+                                failure.toString());
+                        now.groups().remove(id, fresh);
+                        return null;
+                    });
         }
         return fresh;
     }
@@ -297,14 +294,13 @@ public final class ResourceGroups implements LeaderService {
         // Validate the change before queueing it. The queued task validates it again, because the
         // group may change in the meantime.
         existing(now, id).changed(id, change);
-        return changes.submit(
-                () -> {
-                    Group group = existing(now, id);
-                    ResourceGroup next = group.changed(id, change);
-                    Bytes record = Bytes.wrap(group.record(next).toByteArray());
-                    return write(now, List.of(Op.Put.of(id.settingsKey(), record)))
-                            .thenRun(() -> group.change(next, change));
-                });
+        return changes.submit(() -> {
+            Group group = existing(now, id);
+            ResourceGroup next = group.changed(id, change);
+            Bytes record = Bytes.wrap(group.record(next).toByteArray());
+            return write(now, List.of(Op.Put.of(id.settingsKey(), record)))
+                    .thenRun(() -> group.change(next, change));
+        });
     }
 
     /** Deletes a group, even if it may be lost or its stored settings cannot be parsed. */
@@ -367,10 +363,8 @@ public final class ResourceGroups implements LeaderService {
         TokenAmounts.check("service_limit", rate, 0);
         defaultGroup(now, keyspace);
         List<Op> put = List.of(Op.Put.of(GroupId.serviceLimitKey(keyspace), JsonTree.encode(rate)));
-        return changes.submit(
-                () ->
-                        write(now, put)
-                                .thenRun(() -> ownLimit(now, keyspace).rate(rate, nowMillis())));
+        return changes.submit(() ->
+                write(now, put).thenRun(() -> ownLimit(now, keyspace).rate(rate, nowMillis())));
     }
 
     /**
@@ -382,12 +376,11 @@ public final class ResourceGroups implements LeaderService {
             return;
         }
         now.limits()
-                .forEach(
-                        (keyspace, limit) -> {
-                            if (limit.rate() > 0) {
-                                share(ofKeyspace(now, keyspace), limit.rate());
-                            }
-                        });
+                .forEach((keyspace, limit) -> {
+                    if (limit.rate() > 0) {
+                        share(ofKeyspace(now, keyspace), limit.rate());
+                    }
+                });
     }
 
     private static Map<GroupId, Group> ofKeyspace(TermState now, long keyspace) {
@@ -396,13 +389,12 @@ public final class ResourceGroups implements LeaderService {
 
     private void share(Map<GroupId, Group> groups, double rate) {
         Map<GroupId, ServiceShares.Usage> wishes = new TreeMap<>();
-        groups.forEach(
-                (id, group) -> {
-                    ServiceShares.Usage wish = group.usage(nowMillis());
-                    if (wish != null) {
-                        wishes.put(id, wish);
-                    }
-                });
+        groups.forEach((id, group) -> {
+            ServiceShares.Usage wish = group.usage(nowMillis());
+            if (wish != null) {
+                wishes.put(id, wish);
+            }
+        });
         ServiceShares.of(rate, wishes).forEach((id, share) -> groups.get(id).share(share));
     }
 
@@ -436,12 +428,11 @@ public final class ResourceGroups implements LeaderService {
         Map<Long, Double> rates = new TreeMap<>();
         if (now != null) {
             now.limits()
-                    .forEach(
-                            (keyspace, limit) -> {
-                                if (limit.rate() > 0 && rates.size() < max) {
-                                    rates.put(keyspace, limit.rate());
-                                }
-                            });
+                    .forEach((keyspace, limit) -> {
+                        if (limit.rate() > 0 && rates.size() < max) {
+                            rates.put(keyspace, limit.rate());
+                        }
+                    });
         }
         return rates;
     }
@@ -470,13 +461,10 @@ public final class ResourceGroups implements LeaderService {
         for (int from = 0; from < used.size(); from += WRITES_MAX) {
             List<GroupId> batch = used.subList(from, Math.min(from + WRITES_MAX, used.size()));
             changes.submit(() -> write(now, states(now, batch)))
-                    .exceptionally(
-                            failure -> {
-                                LOG.warn(
-                                        "failed to persist resource group states: {}",
-                                        failure.toString());
-                                return null;
-                            });
+                    .exceptionally(failure -> {
+                        LOG.warn("failed to persist resource group states: {}", failure.toString());
+                        return null;
+                    });
         }
     }
 

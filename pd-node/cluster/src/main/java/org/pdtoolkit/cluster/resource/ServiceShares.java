@@ -61,11 +61,8 @@ final class ServiceShares {
     static Map<GroupId, Share> of(double limit, Map<GroupId, Usage> wishes) {
         ServiceShares divided = new ServiceShares(limit);
         Map<Integer, Map<GroupId, Usage>> byPriority = new TreeMap<>(Comparator.reverseOrder());
-        wishes.forEach(
-                (id, wish) ->
-                        byPriority
-                                .computeIfAbsent(wish.priority(), key -> new TreeMap<>())
-                                .put(id, wish));
+        wishes.forEach((id, wish) ->
+                byPriority.computeIfAbsent(wish.priority(), key -> new TreeMap<>()).put(id, wish));
         byPriority.values().forEach(divided::divide);
         return divided.shares;
     }
@@ -74,20 +71,16 @@ final class ServiceShares {
         double basic = equals.values().stream().mapToDouble(Usage::basic).sum();
         double extra = equals.values().stream().mapToDouble(Usage::extra).sum();
         if (left <= 0) {
-            equals.forEach(
-                    (id, wish) -> {
-                        if (wish.demand() > 0) {
-                            shares.put(id, new Share(0, 0));
-                        }
-                    });
+            equals.forEach((id, wish) -> {
+                if (wish.demand() > 0) {
+                    shares.put(id, new Share(0, 0));
+                }
+            });
         } else if (basic + extra == 0) {
             return;
         } else if (basic + extra < left) {
-            equals.forEach(
-                    (id, wish) ->
-                            shares.put(
-                                    id,
-                                    new Share(OWN, wish.limit().burst() >= 0 ? OWN : (long) left)));
+            equals.forEach((id, wish) ->
+                    shares.put(id, new Share(OWN, wish.limit().burst() >= 0 ? OWN : (long) left)));
             left -= basic + extra;
         } else if (basic >= left) {
             divideRates(equals);

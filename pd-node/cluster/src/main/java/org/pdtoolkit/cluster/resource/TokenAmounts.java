@@ -84,16 +84,14 @@ final class TokenAmounts {
     static <M extends Message> M sanitized(M message) {
         Message.Builder result = message.toBuilder();
         message.getAllFields()
-                .forEach(
-                        (field, value) -> {
-                            if (value instanceof Message inner) {
-                                result.setField(field, sanitized(inner));
-                            } else if (value instanceof Double number) {
-                                result.setField(
-                                        field,
-                                        field.equals(BALANCE) ? balance(number) : quantity(number));
-                            }
-                        });
+                .forEach((field, value) -> {
+                    if (value instanceof Message inner) {
+                        result.setField(field, sanitized(inner));
+                    } else if (value instanceof Double number) {
+                        result.setField(
+                                field, field.equals(BALANCE) ? balance(number) : quantity(number));
+                    }
+                });
         return (M) result.build();
     }
 }

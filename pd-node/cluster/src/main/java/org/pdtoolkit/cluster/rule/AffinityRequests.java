@@ -56,12 +56,11 @@ public final class AffinityRequests {
 
     /** Returns the groups with the given ids. Unknown ids are skipped. */
     public CompletableFuture<List<AffinityGroups.View>> find(Collection<String> ids) {
-        return cluster.query(
-                state ->
-                        ids.stream()
-                                .map(state.cluster().affinity()::get)
-                                .filter(Objects::nonNull)
-                                .toList());
+        return cluster.query(state ->
+                ids.stream()
+                        .map(state.cluster().affinity()::get)
+                        .filter(Objects::nonNull)
+                        .toList());
     }
 
     /**
@@ -170,16 +169,15 @@ public final class AffinityRequests {
             Cluster cluster, Map<String, List<KeySpan>> groups, Change.Writes writes) {
         List<String> deleted = new ArrayList<>();
         List<LabelRule> set = new ArrayList<>();
-        groups.forEach(
-                (id, spans) -> {
-                    String ruleId = AffinityGroups.ruleId(id);
-                    if (spans.isEmpty()) {
-                        deleted.add(ruleId);
-                    } else {
-                        LabelRule.Label label = LabelRule.Label.of(AffinityGroups.LABEL, id);
-                        set.add(new LabelRule(ruleId, 0, List.of(label), spans));
-                    }
-                });
+        groups.forEach((id, spans) -> {
+            String ruleId = AffinityGroups.ruleId(id);
+            if (spans.isEmpty()) {
+                deleted.add(ruleId);
+            } else {
+                LabelRule.Label label = LabelRule.Label.of(AffinityGroups.LABEL, id);
+                set.add(new LabelRule(ruleId, 0, List.of(label), spans));
+            }
+        });
         try {
             return LabelRecords.write(cluster, deleted, set, writes).returning(null);
         } catch (RuleRefused e) {
@@ -192,24 +190,22 @@ public final class AffinityRequests {
         Cluster cluster = state.cluster();
         Map<String, List<KeySpan>> created = new TreeMap<>();
         Change.Writes writes = new Change.Writes();
-        groups.forEach(
-                (id, spans) -> {
-                    checkId(id);
-                    if (cluster.affinity().get(id) != null) {
-                        if (!skipExisting) {
-                            throw new ApiException(GroupErrors.AFFINITY_EXISTS, id);
-                        }
-                        return;
-                    }
-                    if (spans.isEmpty()) {
-                        throw invalidContent("no key ranges provided for group " + id);
-                    }
-                    checkSpans(spans);
-                    created.put(id, spans);
-                    long seconds = unixMillis.getAsLong() / MILLIS_PER_SECOND;
-                    AffinityRecords.write(
-                            List.of(new AffinityGroup(id, seconds, 0, List.of())), writes);
-                });
+        groups.forEach((id, spans) -> {
+            checkId(id);
+            if (cluster.affinity().get(id) != null) {
+                if (!skipExisting) {
+                    throw new ApiException(GroupErrors.AFFINITY_EXISTS, id);
+                }
+                return;
+            }
+            if (spans.isEmpty()) {
+                throw invalidContent("no key ranges provided for group " + id);
+            }
+            checkSpans(spans);
+            created.put(id, spans);
+            long seconds = unixMillis.getAsLong() / MILLIS_PER_SECOND;
+            AffinityRecords.write(List.of(new AffinityGroup(id, seconds, 0, List.of())), writes);
+        });
         requireNoOverlap(cluster, created);
         int before = cluster.affinity().size();
         if (!created.isEmpty() && before + created.size() > RuleLimits.RULES_MAX) {
@@ -244,33 +240,31 @@ public final class AffinityRequests {
             Scheduling state, Map<String, List<KeySpan>> add, Map<String, List<KeySpan>> remove) {
         Cluster cluster = state.cluster();
         Map<String, List<KeySpan>> changed = new TreeMap<>();
-        add.forEach(
-                (id, spans) -> {
-                    checkChange(cluster, id, spans);
-                    List<KeySpan> all = new ArrayList<>(spans(cluster, id));
-                    all.addAll(spans);
-                    changed.put(id, all);
-                });
+        add.forEach((id, spans) -> {
+            checkChange(cluster, id, spans);
+            List<KeySpan> all = new ArrayList<>(spans(cluster, id));
+            all.addAll(spans);
+            changed.put(id, all);
+        });
         requireNoOverlap(cluster, changed);
-        remove.forEach(
-                (id, spans) -> {
-                    checkChange(cluster, id, spans);
-                    Set<KeySpan> removed = new TreeSet<>(BY_KEYS);
-                    removed.addAll(spans);
-                    if (removed.size() < spans.size()) {
-                        throw new ApiException(GroupErrors.AFFINITY_EXISTS, id);
-                    }
-                    List<KeySpan> left = new ArrayList<>();
-                    for (KeySpan span : spans(cluster, id)) {
-                        if (!removed.remove(span)) {
-                            left.add(span);
-                        }
-                    }
-                    if (!removed.isEmpty()) {
-                        throw new ApiException(GroupErrors.AFFINITY_UNKNOWN, id);
-                    }
-                    changed.put(id, left);
-                });
+        remove.forEach((id, spans) -> {
+            checkChange(cluster, id, spans);
+            Set<KeySpan> removed = new TreeSet<>(BY_KEYS);
+            removed.addAll(spans);
+            if (removed.size() < spans.size()) {
+                throw new ApiException(GroupErrors.AFFINITY_EXISTS, id);
+            }
+            List<KeySpan> left = new ArrayList<>();
+            for (KeySpan span : spans(cluster, id)) {
+                if (!removed.remove(span)) {
+                    left.add(span);
+                }
+            }
+            if (!removed.isEmpty()) {
+                throw new ApiException(GroupErrors.AFFINITY_UNKNOWN, id);
+            }
+            changed.put(id, left);
+        });
         return writeSpans(cluster, changed, new Change.Writes());
     }
 
@@ -308,19 +302,16 @@ public final class AffinityRequests {
                         id, view == null ? 0 : view.group().createdSeconds(), leader, voters);
         cluster.affinity()
                 .unavailableStores(placed)
-                .forEach(
-                        (store, reason) -> {
-                            throw invalidContent(
-                                    "store %s is %s"
-                                            .formatted(Long.toUnsignedString(store), text(reason)));
-                        });
+                .forEach((store, reason) -> {
+                    throw invalidContent(
+                            "store %s is %s".formatted(Long.toUnsignedString(store), text(reason)));
+                });
         requireKnown(cluster, id);
         return AffinityRecords.write(List.of(placed), new Change.Writes())
-                .then(
-                        after -> {
-                            after.cluster().affinity().markAvailable(id);
-                            return after.cluster().affinity().get(id);
-                        });
+                .then(after -> {
+                    after.cluster().affinity().markAvailable(id);
+                    return after.cluster().affinity().get(id);
+                });
     }
 
     private static String text(Reason reason) {

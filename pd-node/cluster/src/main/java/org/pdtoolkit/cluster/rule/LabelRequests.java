@@ -37,23 +37,21 @@ public final class LabelRequests {
      */
     public CompletableFuture<ChangeSummary.Source> patch(
             List<String> deleted, List<LabelRule> set) {
-        return cluster.change(
-                state ->
-                        LabelRecords.write(state.cluster(), deleted, set, new Change.Writes())
-                                .returning(summary(state.cluster(), deleted, set)));
+        return cluster.change(state ->
+                LabelRecords.write(state.cluster(), deleted, set, new Change.Writes())
+                        .returning(summary(state.cluster(), deleted, set)));
     }
 
     /** Deletes a rule; fails if it does not exist. */
     public CompletableFuture<ChangeSummary.Source> delete(String id) {
-        return cluster.change(
-                state -> {
-                    if (!LabelRecords.exists(state.cluster(), id)) {
-                        throw new ApiException(RequestErrors.LABEL_RULE_UNKNOWN, id);
-                    }
-                    return new Change.Writes()
-                            .delete(KeyPath.REGION_LABELS + id)
-                            .returning(summary(state.cluster(), List.of(id), List.of()));
-                });
+        return cluster.change(state -> {
+            if (!LabelRecords.exists(state.cluster(), id)) {
+                throw new ApiException(RequestErrors.LABEL_RULE_UNKNOWN, id);
+            }
+            return new Change.Writes()
+                    .delete(KeyPath.REGION_LABELS + id)
+                    .returning(summary(state.cluster(), List.of(id), List.of()));
+        });
     }
 
     private static ChangeSummary.Source summary(

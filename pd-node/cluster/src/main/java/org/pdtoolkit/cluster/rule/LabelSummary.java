@@ -27,19 +27,18 @@ final class LabelSummary {
         set.forEach(rule -> edits.put(rule.id(), rule));
         List<String> clauses = new ArrayList<>();
         List<KeySpan> spans = new ArrayList<>();
-        edits.forEach(
-                (id, now) -> {
-                    LabelRule old =
-                            Optional.ofNullable(before.get(id))
-                                    .flatMap(rule -> rule.at(unixMillis))
-                                    .orElse(null);
-                    if (!content(old).equals(content(now))) {
-                        clauses.add(now == null ? removal(old) : setting(now, old == null));
-                        Stream.of(old, now)
-                                .filter(Objects::nonNull)
-                                .forEach(rule -> spans.addAll(rule.spans()));
-                    }
-                });
+        edits.forEach((id, now) -> {
+            LabelRule old =
+                    Optional.ofNullable(before.get(id))
+                            .flatMap(rule -> rule.at(unixMillis))
+                            .orElse(null);
+            if (!content(old).equals(content(now))) {
+                clauses.add(now == null ? removal(old) : setting(now, old == null));
+                Stream.of(old, now)
+                        .filter(Objects::nonNull)
+                        .forEach(rule -> spans.addAll(rule.spans()));
+            }
+        });
         return ChangeSummary.of(clauses, spans);
     }
 
@@ -75,21 +74,18 @@ final class LabelSummary {
         // TiDB repeats the names of the rule's id as labels.
         String labels =
                 rule.labels().stream()
-                        .filter(
-                                label ->
-                                        table.isEmpty()
-                                                || !label.key()
-                                                        .matches("keyspace|db|table|partition"))
-                        .map(
-                                label ->
-                                        label.key()
-                                                + "="
-                                                + (Secrets.isSecretName(label.key())
-                                                        ? Secrets.HIDDEN
-                                                        : Secrets.hideInValue(label.value()))
-                                                + (label.ttl().isEmpty()
-                                                        ? ""
-                                                        : " (TTL " + label.ttl() + ")"))
+                        .filter(label ->
+                                table.isEmpty()
+                                        || !label.key().matches("keyspace|db|table|partition"))
+                        .map(label ->
+                                label.key()
+                                        + "="
+                                        + (Secrets.isSecretName(label.key())
+                                                ? Secrets.HIDDEN
+                                                : Secrets.hideInValue(label.value()))
+                                        + (label.ttl().isEmpty()
+                                                ? ""
+                                                : " (TTL " + label.ttl() + ")"))
                         .collect(Collectors.joining(", "));
         return table.map(name -> "set the attributes of " + name)
                         .orElse(

@@ -157,16 +157,15 @@ public final class RuleRequests {
      */
     public CompletableFuture<ChangeSummary.Source> setBundles(
             List<Bundle> bundles, boolean replaceAll) {
-        return edit(
-                (current, change) -> {
-                    if (replaceAll) {
-                        change.deleteBundles(id -> true);
-                    }
-                    for (Bundle bundle : bundles) {
-                        RuleGroup group = bundle.group();
-                        change.setBundle(group, validate(current, bundle.rules(), group.id()));
-                    }
-                });
+        return edit((current, change) -> {
+            if (replaceAll) {
+                change.deleteBundles(id -> true);
+            }
+            for (Bundle bundle : bundles) {
+                RuleGroup group = bundle.group();
+                change.setBundle(group, validate(current, bundle.rules(), group.id()));
+            }
+        });
     }
 
     /** Deletes a group and its rules. */
@@ -184,13 +183,12 @@ public final class RuleRequests {
     }
 
     private CompletableFuture<ChangeSummary.Source> edit(BiConsumer<Cluster, RuleChange> edit) {
-        return cluster.change(
-                state -> {
-                    Cluster current = enabled(state);
-                    RuleChange change = RuleRecords.change(current);
-                    edit.accept(current, change);
-                    return plan(current, change, new Change.Writes());
-                });
+        return cluster.change(state -> {
+            Cluster current = enabled(state);
+            RuleChange change = RuleRecords.change(current);
+            edit.accept(current, change);
+            return plan(current, change, new Change.Writes());
+        });
     }
 
     private Change<ChangeSummary.Source> plan(

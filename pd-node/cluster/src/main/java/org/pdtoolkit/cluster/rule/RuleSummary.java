@@ -116,12 +116,11 @@ final class RuleSummary {
     private static String differences(
             Map<String, Object> old, Map<String, Object> now, boolean moved) {
         List<String> found = new ArrayList<>();
-        old.forEach(
-                (name, value) -> {
-                    if (!value.equals(now.get(name))) {
-                        found.add(name + " " + value + " -> " + now.get(name));
-                    }
-                });
+        old.forEach((name, value) -> {
+            if (!value.equals(now.get(name))) {
+                found.add(name + " " + value + " -> " + now.get(name));
+            }
+        });
         if (moved) {
             found.add("another key range");
         }
@@ -165,12 +164,11 @@ final class RuleSummary {
 
     private static List<String> constraints(Rule rule) {
         return rule.constraints().stream()
-                .map(
-                        one ->
-                                one.key()
-                                        + " "
-                                        + one.op().text()
-                                        + (one.values().isEmpty() ? "" : " " + one.values()))
+                .map(one ->
+                        one.key()
+                                + " "
+                                + one.op().text()
+                                + (one.values().isEmpty() ? "" : " " + one.values()))
                 .toList();
     }
 }

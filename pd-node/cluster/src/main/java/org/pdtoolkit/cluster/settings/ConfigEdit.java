@@ -50,7 +50,7 @@ public final class ConfigEdit {
             }
             group = inner;
         }
-        String last = path.get(path.size() - 1);
+        String last = path.getLast();
         ConfigDocument after = merge(config, group, Collections.singletonMap(last, value));
         // As in PD, report an unknown name only if the request changed nothing.
         if (after == config && !group.entries().containsKey(last)) {

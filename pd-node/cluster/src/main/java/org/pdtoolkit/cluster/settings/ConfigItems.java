@@ -69,17 +69,16 @@ public final class ConfigItems {
         Map<List<String>, Object> replicated = new LinkedHashMap<>();
         List<String> levels = new ArrayList<>();
         Map<String, Object> ofController = new LinkedHashMap<>();
-        values.forEach(
-                (name, value) -> {
-                    List<String> path = path(name);
-                    if (path.get(0).equals("log")) {
-                        levels.add(level(path, value));
-                    } else if (path.get(0).equals(ControllerSettings.SECTION)) {
-                        ofController.put(ControllerSettings.topLevel(path), value);
-                    } else {
-                        replicated.put(path, value);
-                    }
-                });
+        values.forEach((name, value) -> {
+            List<String> path = path(name);
+            if (path.get(0).equals("log")) {
+                levels.add(level(path, value));
+            } else if (path.get(0).equals(ControllerSettings.SECTION)) {
+                ofController.put(ControllerSettings.topLevel(path), value);
+            } else {
+                replicated.put(path, value);
+            }
+        });
         // Validate the resource controller settings up front. They are stored by a separate, later
         // write, and rejecting them at that point would leave the request half applied.
         try {
@@ -88,11 +87,10 @@ public final class ConfigItems {
             throw new ApiException(ConfigErrors.CONTROLLER_FAILED, e.getMessage());
         }
         return config.change(document -> edited(document, replicated))
-                .thenCompose(
-                        done ->
-                                ofController.isEmpty()
-                                        ? CompletableFuture.completedFuture(null)
-                                        : setController(ofController))
+                .thenCompose(done ->
+                        ofController.isEmpty()
+                                ? CompletableFuture.completedFuture(null)
+                                : setController(ofController))
                 .thenRun(() -> levels.forEach(logLevel));
     }
 
@@ -104,12 +102,11 @@ public final class ConfigItems {
     private CompletableFuture<Void> setController(Map<String, Object> values) {
         return controller
                 .set(values)
-                .exceptionally(
-                        failure -> {
-                            throw new ApiException(
-                                    ConfigErrors.CONTROLLER_FAILED,
-                                    KvException.unwrapped(failure).getMessage());
-                        });
+                .exceptionally(failure -> {
+                    throw new ApiException(
+                            ConfigErrors.CONTROLLER_FAILED,
+                            KvException.unwrapped(failure).getMessage());
+                });
     }
 
     /** Returns the segments of a setting's full name; empty for an unknown bare name. */
@@ -239,7 +236,7 @@ public final class ConfigItems {
                             document,
                             path.get(0).equals("replication-mode")
                                     ? path
-                                    : List.of(path.get(0), path.get(path.size() - 1)),
+                                    : List.of(path.get(0), path.getLast()),
                             value);
         }
         return withDashboard(from, document);

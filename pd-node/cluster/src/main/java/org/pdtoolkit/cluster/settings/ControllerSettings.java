@@ -66,7 +66,7 @@ public final class ControllerSettings {
      * @throws ApiException if the name is unknown or nested
      */
     static String topLevel(List<String> path) {
-        String name = path.get(path.size() - 1);
+        String name = path.getLast();
         List<String> found = ConfigItems.find(name, ConfigTable.section(SECTION));
         if (found.isEmpty()) {
             throw new ApiException(ConfigErrors.CONTROLLER_UNKNOWN, name);
@@ -124,11 +124,10 @@ public final class ControllerSettings {
                             "the controller settings are being changed concurrently; retry"));
         }
         return stored().thenCompose(pair -> write(pair, edited(document(pair), values)))
-                .thenCompose(
-                        result ->
-                                result.succeeded()
-                                        ? CompletableFuture.completedFuture(null)
-                                        : set(values, attempts - 1));
+                .thenCompose(result ->
+                        result.succeeded()
+                                ? CompletableFuture.completedFuture(null)
+                                : set(values, attempts - 1));
     }
 
     private CompletableFuture<OpResult.Txn> write(KeyValue seen, ConfigDocument document) {

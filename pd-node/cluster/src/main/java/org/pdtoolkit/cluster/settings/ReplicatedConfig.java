@@ -124,17 +124,16 @@ public final class ReplicatedConfig {
 
     private CompletableFuture<Void> change(UnaryOperator<ConfigDocument> edit, int attempts) {
         return cluster.change(state -> decide(edit, state))
-                .handle(
-                        (done, failure) -> {
-                            if (failure == null) {
-                                return CompletableFuture.completedFuture(done);
-                            }
-                            Throwable cause = KvException.unwrapped(failure);
-                            return cause instanceof PlacementException refused
-                                            && refused.error() == PlacementError.NOT_BOOTSTRAPPED
-                                    ? changeBeforeBootstrap(edit, attempts, refused)
-                                    : CompletableFuture.<Void>failedFuture(cause);
-                        })
+                .handle((done, failure) -> {
+                    if (failure == null) {
+                        return CompletableFuture.completedFuture(done);
+                    }
+                    Throwable cause = KvException.unwrapped(failure);
+                    return cause instanceof PlacementException refused
+                                    && refused.error() == PlacementError.NOT_BOOTSTRAPPED
+                            ? changeBeforeBootstrap(edit, attempts, refused)
+                            : CompletableFuture.<Void>failedFuture(cause);
+                })
                 .thenCompose(result -> result);
     }
 
@@ -224,35 +223,31 @@ public final class ReplicatedConfig {
             UnaryOperator<ConfigDocument> edit, int attempts, PlacementException reason) {
         Bytes key = kv.key(KeyPath.CONFIG);
         return kv.read(Op.Range.of(key))
-                .thenCompose(
-                        found -> {
-                            ConfigDocument before = document(found.first());
-                            ConfigDocument after = edit.apply(before);
-                            if (after == before) {
-                                return CompletableFuture.completedFuture(true);
-                            }
-                            ConfigChecks.checkRequest(before, after);
-                            if (attempts == 0
-                                    || !Objects.equals(
-                                            before.section("replication"),
-                                            after.section("replication"))) {
-                                throw reason;
-                            }
-                            long seen = found.first() == null ? 0 : found.first().modRevision();
-                            return kv.write(
-                                            Op.Txn.when(
-                                                    List.of(
-                                                            Compare.modRevision(key, seen),
-                                                            Compare.absent(
-                                                                    kv.key(KeyPath.CLUSTER))),
-                                                    List.of(Op.Put.of(key, after.encode()))))
-                                    .thenApply(result -> result.succeeded());
-                        })
-                .thenCompose(
-                        stored ->
-                                stored
-                                        ? CompletableFuture.completedFuture(null)
-                                        : change(edit, attempts - 1));
+                .thenCompose(found -> {
+                    ConfigDocument before = document(found.first());
+                    ConfigDocument after = edit.apply(before);
+                    if (after == before) {
+                        return CompletableFuture.completedFuture(true);
+                    }
+                    ConfigChecks.checkRequest(before, after);
+                    if (attempts == 0
+                            || !Objects.equals(
+                                    before.section("replication"), after.section("replication"))) {
+                        throw reason;
+                    }
+                    long seen = found.first() == null ? 0 : found.first().modRevision();
+                    return kv.write(
+                                    Op.Txn.when(
+                                            List.of(
+                                                    Compare.modRevision(key, seen),
+                                                    Compare.absent(kv.key(KeyPath.CLUSTER))),
+                                            List.of(Op.Put.of(key, after.encode()))))
+                            .thenApply(result -> result.succeeded());
+                })
+                .thenCompose(stored ->
+                        stored
+                                ? CompletableFuture.completedFuture(null)
+                                : change(edit, attempts - 1));
     }
 
     /**
@@ -273,10 +268,8 @@ public final class ReplicatedConfig {
                     temporary.inEffect(records.get(KeyPath.CONFIG_TTL)));
         }
         return kv.read(Op.Range.of(kv.key(KeyPath.CONFIG_TTL)))
-                .thenApply(
-                        found ->
-                                temporary.inEffect(
-                                        found.first() == null ? null : found.first().value()));
+                .thenApply(found ->
+                        temporary.inEffect(found.first() == null ? null : found.first().value()));
     }
 
     /** Returns whether the setting has a temporary value, which blocks a permanent change. */

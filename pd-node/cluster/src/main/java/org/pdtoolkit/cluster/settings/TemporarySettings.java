@@ -128,13 +128,12 @@ public final class TemporarySettings implements RecordReader {
         return entries.entrySet().stream()
                 .filter(entry -> !isValid((String) entry.getKey(), entry.getValue()))
                 .findFirst()
-                .map(
-                        entry ->
-                                ("ignoring the temporary setting %s because its stored"
-                                                + " value %s is invalid")
-                                        .formatted(
-                                                ValueRange.shown(entry.getKey()),
-                                                ValueRange.shown(entry.getValue())));
+                .map(entry ->
+                        ("ignoring the temporary setting %s because its stored"
+                                        + " value %s is invalid")
+                                .formatted(
+                                        ValueRange.shown(entry.getKey()),
+                                        ValueRange.shown(entry.getValue())));
     }
 
     private static boolean isValid(String path, Object entry) {
@@ -148,10 +147,9 @@ public final class TemporarySettings implements RecordReader {
     Map<String, Entry> inEffect(Bytes record) {
         Map<String, Entry> entries = decode(record);
         entries.entrySet()
-                .removeIf(
-                        entry ->
-                                entry.getValue().until() <= unixMillis.getAsLong()
-                                        || !isValid(entry.getKey(), entry.getValue().toJson()));
+                .removeIf(entry ->
+                        entry.getValue().until() <= unixMillis.getAsLong()
+                                || !isValid(entry.getKey(), entry.getValue().toJson()));
         return entries;
     }
 
@@ -193,12 +191,11 @@ public final class TemporarySettings implements RecordReader {
         if (stored(cluster.records()).values().stream().allMatch(entry -> entry.until() > now)) {
             return CompletableFuture.completedFuture(null);
         }
-        return cluster.change(
-                state -> {
-                    Map<String, Entry> left = stored(cluster.records());
-                    left.values().removeIf(entry -> entry.until() <= now);
-                    return written(left);
-                });
+        return cluster.change(state -> {
+            Map<String, Entry> left = stored(cluster.records());
+            left.values().removeIf(entry -> entry.until() <= now);
+            return written(left);
+        });
     }
 
     private static Change<Void> written(Map<String, Entry> stored) {
@@ -223,12 +220,11 @@ public final class TemporarySettings implements RecordReader {
     public static Map<String, Entry> decode(Bytes record) {
         Map<String, Entry> entries = new TreeMap<>();
         if (record != null && LenientJson.parse(record).value() instanceof Map<?, ?> all) {
-            all.forEach(
-                    (path, entry) -> {
-                        if (entry instanceof Map<?, ?> fields) {
-                            entries.put((String) path, Entry.fromJson(fields));
-                        }
-                    });
+            all.forEach((path, entry) -> {
+                if (entry instanceof Map<?, ?> fields) {
+                    entries.put((String) path, Entry.fromJson(fields));
+                }
+            });
         }
         return entries;
     }

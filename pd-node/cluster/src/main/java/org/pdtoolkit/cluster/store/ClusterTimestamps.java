@@ -74,26 +74,22 @@ public final class ClusterTimestamps {
 
     /** Returns the persisted min resolved TS of the cluster, optionally with that of each store. */
     public CompletableFuture<MinResolved> ofCluster(boolean withStores) {
-        return cluster.query(
-                state -> {
-                    List<Long> ids =
-                            withStores
-                                    ? state.cluster().stores().all().stream()
-                                            .map(Store::id)
-                                            .toList()
-                                    : List.of();
-                    return new MinResolved(persisted(state), byStore(state, ids), interval(state));
-                });
+        return cluster.query(state -> {
+            List<Long> ids =
+                    withStores
+                            ? state.cluster().stores().all().stream().map(Store::id).toList()
+                            : List.of();
+            return new MinResolved(persisted(state), byStore(state, ids), interval(state));
+        });
     }
 
     /** Returns the resolved TS of each of the stores, and the minimum of those. */
     public CompletableFuture<MinResolved> ofStores(List<Long> storeIds) {
-        return cluster.query(
-                state -> {
-                    Map<Long, Long> byStore = byStore(state, storeIds);
-                    long min = byStore.values().stream().min(Long::compareUnsigned).orElse(NONE);
-                    return new MinResolved(min, byStore, interval(state));
-                });
+        return cluster.query(state -> {
+            Map<Long, Long> byStore = byStore(state, storeIds);
+            long min = byStore.values().stream().min(Long::compareUnsigned).orElse(NONE);
+            return new MinResolved(min, byStore, interval(state));
+        });
     }
 
     private long persisted(Scheduling state) {
@@ -123,24 +119,19 @@ public final class ClusterTimestamps {
             // The minimum cannot increase before a store has reported its resolved TS.
             return CompletableFuture.completedFuture(null);
         }
-        return cluster.change(
-                state -> {
-                    long smallest = NONE;
-                    for (Store store : state.cluster().stores().all()) {
-                        long its = resolved.getOrDefault(store.id(), 0L);
-                        if (mayLead(state, store) && Long.compareUnsigned(its, smallest) < 0) {
-                            smallest = its;
-                        }
-                    }
-                    boolean grown =
-                            Long.compareUnsigned(smallest, stored(KeyPath.MIN_RESOLVED_TS)) > 0;
-                    return smallest == NONE
-                                    || !grown
-                                    || !isInitialized(state)
-                                    || mayMissStores(state)
-                            ? Change.none(null)
-                            : written(KeyPath.MIN_RESOLVED_TS, smallest);
-                });
+        return cluster.change(state -> {
+            long smallest = NONE;
+            for (Store store : state.cluster().stores().all()) {
+                long its = resolved.getOrDefault(store.id(), 0L);
+                if (mayLead(state, store) && Long.compareUnsigned(its, smallest) < 0) {
+                    smallest = its;
+                }
+            }
+            boolean grown = Long.compareUnsigned(smallest, stored(KeyPath.MIN_RESOLVED_TS)) > 0;
+            return smallest == NONE || !grown || !isInitialized(state) || mayMissStores(state)
+                    ? Change.none(null)
+                    : written(KeyPath.MIN_RESOLVED_TS, smallest);
+        });
     }
 
     /**
@@ -154,11 +145,10 @@ public final class ClusterTimestamps {
         }
         List<UnregisteredStores.Entry> lost =
                 unregistered.list().stream()
-                        .filter(
-                                store ->
-                                        store.connected()
-                                                && RecoveredRecords.mayHaveLost(
-                                                        cluster.records(), store.id()))
+                        .filter(store ->
+                                store.connected()
+                                        && RecoveredRecords.mayHaveLost(
+                                                cluster.records(), store.id()))
                         .toList();
         return !lost.isEmpty()
                 && (lost.stream().anyMatch(store -> store.peers() > 0)
@@ -219,13 +209,12 @@ public final class ClusterTimestamps {
         if (Long.compareUnsigned(timestamp, global) > 0) {
             throw new ApiException(ClusterErrors.EXTERNAL_TIMESTAMP_AHEAD);
         }
-        return cluster.change(
-                state -> {
-                    if (Long.compareUnsigned(timestamp, external(state)) <= 0) {
-                        throw new ApiException(ClusterErrors.EXTERNAL_TIMESTAMP_BACKWARDS);
-                    }
-                    return written(KeyPath.EXTERNAL_TIMESTAMP, timestamp);
-                });
+        return cluster.change(state -> {
+            if (Long.compareUnsigned(timestamp, external(state)) <= 0) {
+                throw new ApiException(ClusterErrors.EXTERNAL_TIMESTAMP_BACKWARDS);
+            }
+            return written(KeyPath.EXTERNAL_TIMESTAMP, timestamp);
+        });
     }
 
     /** Returns the stored min resolved TS and external timestamp above a limit, by path. */
@@ -245,13 +234,12 @@ public final class ClusterTimestamps {
      * values are unknown, and their writers set them again.
      */
     public CompletableFuture<Void> discardAbove(long limit) {
-        return cluster.change(
-                state -> {
-                    resolved.values().removeIf(ts -> Long.compareUnsigned(ts, limit) > 0);
-                    Change.Writes writes = new Change.Writes();
-                    above(limit).keySet().forEach(writes::delete);
-                    return writes.returning(null);
-                });
+        return cluster.change(state -> {
+            resolved.values().removeIf(ts -> Long.compareUnsigned(ts, limit) > 0);
+            Change.Writes writes = new Change.Writes();
+            above(limit).keySet().forEach(writes::delete);
+            return writes.returning(null);
+        });
     }
 
     private static Change<Void> written(String path, long timestamp) {

@@ -30,11 +30,10 @@ final class LimitsBeforeRemoval {
         return Optional.ofNullable(records.get(KeyPath.limitBeforeRemovalPath(storeId)))
                 .map(value -> RATES.matcher(value.toUtf8()))
                 .filter(Matcher::matches)
-                .map(
-                        rates ->
-                                new StoreLimit(
-                                        Double.parseDouble(rates.group(1)),
-                                        Double.parseDouble(rates.group(2))));
+                .map(rates ->
+                        new StoreLimit(
+                                Double.parseDouble(rates.group(1)),
+                                Double.parseDouble(rates.group(2))));
     }
 
     static void delete(Records records, long storeId, Change.Writes writes) {

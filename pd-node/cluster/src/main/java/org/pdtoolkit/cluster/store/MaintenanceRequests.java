@@ -101,22 +101,21 @@ public final class MaintenanceRequests {
         List<Status> found = new ArrayList<>();
         state.maintenance()
                 .progress(ids)
-                .forEach(
-                        (id, progress) -> {
-                            Store store = now.stores().get(id);
-                            long left = store.maintenance().expiresMillis() - now.unixMillis();
-                            long heard =
-                                    store.hasHeartbeatInTerm()
-                                            ? now.unixMillis() - now.now() + store.lastHeartbeat()
-                                            : 0;
-                            found.add(
-                                    new Status(
-                                            store.info(),
-                                            store.maintenance(),
-                                            Math.max(0, left),
-                                            heard,
-                                            progress));
-                        });
+                .forEach((id, progress) -> {
+                    Store store = now.stores().get(id);
+                    long left = store.maintenance().expiresMillis() - now.unixMillis();
+                    long heard =
+                            store.hasHeartbeatInTerm()
+                                    ? now.unixMillis() - now.now() + store.lastHeartbeat()
+                                    : 0;
+                    found.add(
+                            new Status(
+                                    store.info(),
+                                    store.maintenance(),
+                                    Math.max(0, left),
+                                    heard,
+                                    progress));
+                });
         return found;
     }
 
@@ -126,15 +125,13 @@ public final class MaintenanceRequests {
      * renew ({@link Maintenance#mayRenew}).
      */
     public CompletableFuture<Outcome> begin(Begin request) {
-        return begins.submit(
-                () ->
-                        check(request)
-                                .thenCompose(
-                                        verdict ->
-                                                permits(request, verdict)
-                                                        ? record(request, verdict)
-                                                        : CompletableFuture.completedFuture(
-                                                                Outcome.refused(verdict))));
+        return begins.submit(() ->
+                check(request)
+                        .thenCompose(verdict ->
+                                permits(request, verdict)
+                                        ? record(request, verdict)
+                                        : CompletableFuture.completedFuture(
+                                                Outcome.refused(verdict))));
     }
 
     /** Returns the verdict, or null if the request only renews stores that have already stopped. */
@@ -221,13 +218,12 @@ public final class MaintenanceRequests {
                     KeyPath.storeMaintenancePath(id),
                     MaintenanceRecords.encode(holdsAsync ? next.holdingAsync() : next));
         }
-        return writes.then(
-                after ->
-                        new Outcome(
-                                null,
-                                statuses(after, request.stores()),
-                                renewed,
-                                warnings(after, holdsAsync ? onceAsync(verdict) : verdict, notes)));
+        return writes.then(after ->
+                new Outcome(
+                        null,
+                        statuses(after, request.stores()),
+                        renewed,
+                        warnings(after, holdsAsync ? onceAsync(verdict) : verdict, notes)));
     }
 
     private static List<String> warnings(
@@ -251,15 +247,11 @@ public final class MaintenanceRequests {
         // A hole that the first check did not see comes from a split. The missing part has the same
         // peers as the part that has reported.
         return check(request)
-                .thenCompose(
-                        verdict ->
-                                verdict == null
-                                                || permits(
-                                                        request,
-                                                        verdict.accepting(Cause.KEY_RANGE_HOLE))
-                                        ? CompletableFuture.completedFuture(written)
-                                        : end(begun, List.of(request.who()))
-                                                .thenApply(ended -> Outcome.refused(verdict)));
+                .thenCompose(verdict ->
+                        verdict == null || permits(request, verdict.accepting(Cause.KEY_RANGE_HOLE))
+                                ? CompletableFuture.completedFuture(written)
+                                : end(begun, List.of(request.who()))
+                                        .thenApply(ended -> Outcome.refused(verdict)));
     }
 
     /**
@@ -269,23 +261,22 @@ public final class MaintenanceRequests {
      * @param owners the maintenance of any other owner stays; empty to end every owner's
      */
     public CompletableFuture<List<Long>> end(List<Long> stores, List<String> owners) {
-        return cluster.change(
-                state -> {
-                    Change.Writes writes = new Change.Writes();
-                    List<Long> ended = new ArrayList<>();
-                    for (long id : stores.stream().distinct().toList()) {
-                        String path = KeyPath.storeMaintenancePath(id);
-                        Store store = state.cluster().stores().get(id);
-                        if (cluster.records().get(path) != null && owns(owners, store)) {
-                            writes.delete(path);
-                            ended.add(id);
-                        } else if (store == null) {
-                            throw new ApiException(
-                                    RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
-                        }
-                    }
-                    return writes.returning(ended);
-                });
+        return cluster.change(state -> {
+            Change.Writes writes = new Change.Writes();
+            List<Long> ended = new ArrayList<>();
+            for (long id : stores.stream().distinct().toList()) {
+                String path = KeyPath.storeMaintenancePath(id);
+                Store store = state.cluster().stores().get(id);
+                if (cluster.records().get(path) != null && owns(owners, store)) {
+                    writes.delete(path);
+                    ended.add(id);
+                } else if (store == null) {
+                    throw new ApiException(
+                            RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
+                }
+            }
+            return writes.returning(ended);
+        });
     }
 
     private static boolean owns(List<String> owners, Store store) {

@@ -19,9 +19,8 @@ public final class OutageQueries {
      * @param mayStop the ids of stores that may stop at any moment, besides those in maintenance
      */
     public CompletableFuture<ClusterSnapshot> snapshot(List<Long> mayStop) {
-        return cluster.query(
-                state ->
-                        new ClusterSnapshot(
-                                state.cluster(), state.operators(), state.maintenance(), mayStop));
+        return cluster.query(state ->
+                new ClusterSnapshot(
+                        state.cluster(), state.operators(), state.maintenance(), mayStop));
     }
 }

@@ -74,22 +74,20 @@ public final class RecoveryRequests {
             // The store no longer counts as drained, even if its removal had begun.
             LimitsBeforeRemoval.delete(cluster.records(), id, writes);
         }
-        return writes.then(
-                then -> {
-                    translateRefusal(() -> then.recovery().start(request, unixNanos.getAsLong()));
-                    LOG.warn("unsafe recovery started; failed stores: {}", request.lostStores());
-                    return null;
-                });
+        return writes.then(then -> {
+            translateRefusal(() -> then.recovery().start(request, unixNanos.getAsLong()));
+            LOG.warn("unsafe recovery started; failed stores: {}", request.lostStores());
+            return null;
+        });
     }
 
     /** Aborts the running recovery. Fails if none is running. */
     public CompletableFuture<Void> abort() {
-        return cluster.query(
-                state -> {
-                    translateRefusal(state.recovery()::abort);
-                    LOG.warn("unsafe recovery was aborted");
-                    return null;
-                });
+        return cluster.query(state -> {
+            translateRefusal(state.recovery()::abort);
+            LOG.warn("unsafe recovery was aborted");
+            return null;
+        });
     }
 
     /** Returns the events of the current or last recovery; empty if there was none. */

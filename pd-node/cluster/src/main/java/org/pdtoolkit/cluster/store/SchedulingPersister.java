@@ -109,32 +109,31 @@ public final class SchedulingPersister {
     private void logHeld(Scheduling state) {
         Map<Long, DrainCheck.Result> before = held;
         held = state.storeLifecycle().held();
-        held.forEach(
-                (id, reason) -> {
-                    if (reason == before.get(id)) {
-                        return;
-                    }
-                    if (reason == DrainCheck.Result.REPORTS_REGIONS) {
-                        LOG.warn(
-                                "store {} stays Offline because its heartbeat still"
-                                        + " reports region_count={}, although no known region has"
-                                        + " a peer on it; the store becomes Tombstone when the"
-                                        + " count reaches 0 or after the store is stopped",
-                                Long.toUnsignedString(id),
-                                stores.stats(id).getRegionCount());
-                    } else if (reason == DrainCheck.Result.CACHE_INCOMPLETE) {
-                        LOG.warn(
-                                "store {} stays Offline because PD cannot verify that it"
-                                        + " is empty: the store has not confirmed it, and region"
-                                        + " heartbeats do not cover all keys yet ({} of {} known"
-                                        + " regions have sent one to this PD leader); start the"
-                                        + " store, or check for range holes and regions without a"
-                                        + " leader",
-                                Long.toUnsignedString(id),
-                                state.cluster().regions().reported(),
-                                state.cluster().regions().size());
-                    }
-                });
+        held.forEach((id, reason) -> {
+            if (reason == before.get(id)) {
+                return;
+            }
+            if (reason == DrainCheck.Result.REPORTS_REGIONS) {
+                LOG.warn(
+                        "store {} stays Offline because its heartbeat still"
+                                + " reports region_count={}, although no known region has"
+                                + " a peer on it; the store becomes Tombstone when the"
+                                + " count reaches 0 or after the store is stopped",
+                        Long.toUnsignedString(id),
+                        stores.stats(id).getRegionCount());
+            } else if (reason == DrainCheck.Result.CACHE_INCOMPLETE) {
+                LOG.warn(
+                        "store {} stays Offline because PD cannot verify that it"
+                                + " is empty: the store has not confirmed it, and region"
+                                + " heartbeats do not cover all keys yet ({} of {} known"
+                                + " regions have sent one to this PD leader); start the"
+                                + " store, or check for range holes and regions without a"
+                                + " leader",
+                        Long.toUnsignedString(id),
+                        state.cluster().regions().reported(),
+                        state.cluster().regions().size());
+            }
+        });
     }
 
     private static Store moved(Store store, StoreState state, NodeState nodeState) {
@@ -150,15 +149,14 @@ public final class SchedulingPersister {
      * change that is not yet persisted is lost if this member loses the PD leadership.
      */
     public CompletableFuture<Void> persistChanges() {
-        return cluster.change(
-                state -> {
-                    Change.Writes writes = new Change.Writes();
-                    LabelRecords.removeExpired(state.cluster(), writes);
-                    MaintenanceRecords.removeObsolete(state.cluster(), cluster.records(), writes);
-                    putChangedSchedulers(state, writes);
-                    return AffinityRecords.write(state.cluster().affinity().unstored(), writes)
-                            .returning(null);
-                });
+        return cluster.change(state -> {
+            Change.Writes writes = new Change.Writes();
+            LabelRecords.removeExpired(state.cluster(), writes);
+            MaintenanceRecords.removeObsolete(state.cluster(), cluster.records(), writes);
+            putChangedSchedulers(state, writes);
+            return AffinityRecords.write(state.cluster().affinity().unstored(), writes)
+                    .returning(null);
+        });
     }
 
     /**
@@ -170,13 +168,11 @@ public final class SchedulingPersister {
                 SchedulerRecords.writes(state.schedulers().takeChanges(), new Change.Writes());
         all.returning(null)
                 .writes()
-                .forEach(
-                        (path, value) -> {
-                            if (!value.equals(Optional.ofNullable(cluster.records().get(path)))) {
-                                value.ifPresentOrElse(
-                                        bytes -> writes.put(path, bytes),
-                                        () -> writes.delete(path));
-                            }
-                        });
+                .forEach((path, value) -> {
+                    if (!value.equals(Optional.ofNullable(cluster.records().get(path)))) {
+                        value.ifPresentOrElse(
+                                bytes -> writes.put(path, bytes), () -> writes.delete(path));
+                    }
+                });
     }
 }

@@ -58,12 +58,11 @@ public final class StoreChanges {
      */
     public CompletableFuture<Void> markFirstStore(long id) {
         CompletableFuture<Void> marked =
-                cluster.query(
-                        state -> {
-                            Optional.ofNullable(state.cluster().stores().get(id))
-                                    .ifPresent(store -> store.markNew());
-                            return null;
-                        });
+                cluster.query(state -> {
+                    Optional.ofNullable(state.cluster().stores().get(id))
+                            .ifPresent(store -> store.markNew());
+                    return null;
+                });
         // Ignore a failure: the bootstrap has succeeded even if this member has since lost the
         // leadership.
         return marked.exceptionally(notLeader -> null);
@@ -86,12 +85,10 @@ public final class StoreChanges {
     public CompletableFuture<Void> remove(long id, boolean destroyed) {
         // A full KV store takes no new key, and must not prevent the removal.
         return cluster.change(state -> remove(state, id, destroyed, true))
-                .exceptionallyCompose(
-                        failure ->
-                                isQuotaExceeded(failure)
-                                        ? cluster.change(
-                                                state -> remove(state, id, destroyed, false))
-                                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        isQuotaExceeded(failure)
+                                ? cluster.change(state -> remove(state, id, destroyed, false))
+                                : CompletableFuture.failedFuture(failure));
     }
 
     private static boolean isQuotaExceeded(Throwable failure) {
@@ -243,9 +240,8 @@ public final class StoreChanges {
 
     private Change<Void> label(Scheduling state, long id, Map<String, String> set, boolean only) {
         List<StoreLabel> added = new ArrayList<>();
-        set.forEach(
-                (key, value) ->
-                        added.add(StoreLabel.newBuilder().setKey(key).setValue(value).build()));
+        set.forEach((key, value) ->
+                added.add(StoreLabel.newBuilder().setKey(key).setValue(value).build()));
         Store store = known(id);
         List<StoreLabel> kept = store.getLabelsList();
         if (only) {
@@ -332,11 +328,10 @@ public final class StoreChanges {
 
     /** Sets the limit of one store. */
     public CompletableFuture<Void> setLimit(long id, NewLimit limit) {
-        return cluster.change(
-                state -> {
-                    checkExists(id);
-                    return limited(List.of(id), limit);
-                });
+        return cluster.change(state -> {
+            checkExists(id);
+            return limited(List.of(id), limit);
+        });
     }
 
     /** Sets the limit of the stores that have at least one of the labels. */
@@ -437,13 +432,11 @@ public final class StoreChanges {
         forgotten
                 .keySet()
                 .forEach(id -> StoreRecords.delete(writes, cluster.records(), stores.stored(id)));
-        return writes.then(
-                done -> {
-                    if (!left.isEmpty()) {
-                        throw new ApiException(
-                                RequestErrors.TOMBSTONES_LEFT, String.join(", ", left));
-                    }
-                    return null;
-                });
+        return writes.then(done -> {
+            if (!left.isEmpty()) {
+                throw new ApiException(RequestErrors.TOMBSTONES_LEFT, String.join(", ", left));
+            }
+            return null;
+        });
     }
 }

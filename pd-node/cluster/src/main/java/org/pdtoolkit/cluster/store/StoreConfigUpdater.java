@@ -87,28 +87,25 @@ public final class StoreConfigUpdater {
     public CompletableFuture<Void> save(StoreInfo source, Bytes response) {
         Map<String, Object> section = StoreConfigJson.section(JsonTree.parse(response));
         StoreConfig parsed = StoreConfigJson.parse(section);
-        return cluster.change(
-                state -> {
-                    ConfigDocument config = ConfigDocument.of(cluster.records());
-                    if (section.equals(config.section(StoreConfigJson.SECTION))) {
-                        return Change.none(null);
-                    }
-                    Change.Writes writes = new Change.Writes();
-                    if (parsed.raftKv2() && !StoreConfigRecords.stored(config).raftKv2()) {
-                        config = withRaftKv2Defaults(config, state.schedulers(), writes);
-                    }
-                    writes.put(
-                            KeyPath.CONFIG,
-                            config.withSection(StoreConfigJson.SECTION, section).encode());
-                    return writes.then(
-                            saved -> {
-                                LOG.info(
-                                        "updated the TiKV configuration from a store: store={}: {}",
-                                        Long.toUnsignedString(source.id()),
-                                        section);
-                                return null;
-                            });
-                });
+        return cluster.change(state -> {
+            ConfigDocument config = ConfigDocument.of(cluster.records());
+            if (section.equals(config.section(StoreConfigJson.SECTION))) {
+                return Change.none(null);
+            }
+            Change.Writes writes = new Change.Writes();
+            if (parsed.raftKv2() && !StoreConfigRecords.stored(config).raftKv2()) {
+                config = withRaftKv2Defaults(config, state.schedulers(), writes);
+            }
+            writes.put(
+                    KeyPath.CONFIG, config.withSection(StoreConfigJson.SECTION, section).encode());
+            return writes.then(saved -> {
+                LOG.info(
+                        "updated the TiKV configuration from a store: store={}: {}",
+                        Long.toUnsignedString(source.id()),
+                        section);
+                return null;
+            });
+        });
     }
 
     /**

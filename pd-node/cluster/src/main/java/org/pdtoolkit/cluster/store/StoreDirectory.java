@@ -113,11 +113,10 @@ public final class StoreDirectory {
         }
         // The query fails only if this member is no longer the leader.
         CompletableFuture<Void> unused =
-                cluster.query(
-                        state -> {
-                            state.recovery().unregistered().onHeartbeat(id, source);
-                            return null;
-                        });
+                cluster.query(state -> {
+                    state.recovery().unregistered().onHeartbeat(id, source);
+                    return null;
+                });
     }
 
     /** Fails with an {@link ApiException} while a TiFlash store may exist without a record. */
@@ -125,12 +124,11 @@ public final class StoreDirectory {
         return cluster.query(state -> state.recovery().unregistered().mayHideTiflash())
                 // The query fails while the leader loads its regions.
                 .exceptionally(loading -> !RecoveredRecords.storesHeard(cluster.records()))
-                .thenAccept(
-                        hidden -> {
-                            if (hidden) {
-                                throw new ApiException(ClusterErrors.STORES_UNSETTLED);
-                            }
-                        });
+                .thenAccept(hidden -> {
+                    if (hidden) {
+                        throw new ApiException(ClusterErrors.STORES_UNSETTLED);
+                    }
+                });
     }
 
     /** Discards all heartbeats. Called when this member loses the leadership. */

@@ -138,21 +138,19 @@ public final class StoreHeartbeats {
         stores.onHeartbeat(stats, now);
         persist(id, now);
         StoreStats load = load(stats);
-        return cluster.query(
-                state -> {
-                    for (SnapshotStat snapshot : stats.getSnapshotStatsList()) {
-                        state.cluster()
-                                .limits()
-                                .snapshotSent(
-                                        id,
-                                        snapshot.getSendDurationSec()
-                                                + snapshot.getGenerateDurationSec(),
-                                        snapshot.getTotalDurationSec());
-                    }
-                    state.storeHeartbeat(id, load);
-                    removeDamaged(state, id, stats.getDamagedRegionsIdList());
-                    return response(state, id);
-                });
+        return cluster.query(state -> {
+            for (SnapshotStat snapshot : stats.getSnapshotStatsList()) {
+                state.cluster()
+                        .limits()
+                        .snapshotSent(
+                                id,
+                                snapshot.getSendDurationSec() + snapshot.getGenerateDurationSec(),
+                                snapshot.getTotalDurationSec());
+            }
+            state.storeHeartbeat(id, load);
+            removeDamaged(state, id, stats.getDamagedRegionsIdList());
+            return response(state, id);
+        });
     }
 
     /** Removes the peers that a store reports as damaged. The checkers then add new replicas. */
@@ -212,14 +210,13 @@ public final class StoreHeartbeats {
         if (last != null && now - last <= AWAKEN_MILLIS) {
             return List.of();
         }
-        slowStores.removeIf(
-                id -> {
-                    Store other = state.cluster().stores().get(id);
-                    return other == null
-                            || other.removed()
-                            || !slow(other)
-                            || StoreFilter.down(state.cluster(), other);
-                });
+        slowStores.removeIf(id -> {
+            Store other = state.cluster().stores().get(id);
+            return other == null
+                    || other.removed()
+                    || !slow(other)
+                    || StoreFilter.down(state.cluster(), other);
+        });
         if (slowStores.isEmpty()) {
             return List.of();
         }
@@ -276,15 +273,13 @@ public final class StoreHeartbeats {
                     .forEach(id -> taken.put(id, due.remove(id)));
         }
         Change.Writes writes = new Change.Writes();
-        taken.forEach(
-                (id, now) -> {
-                    org.pdtoolkit.wire.metapb.Store stored = stores.stored(id);
-                    if (stored != null && now - stored.getLastHeartbeat() > PERSIST_NANOS) {
-                        byte[] record =
-                                stored.toBuilder().setLastHeartbeat(now).build().toByteArray();
-                        writes.put(KeyPath.storePath(id), Bytes.wrap(record));
-                    }
-                });
+        taken.forEach((id, now) -> {
+            org.pdtoolkit.wire.metapb.Store stored = stores.stored(id);
+            if (stored != null && now - stored.getLastHeartbeat() > PERSIST_NANOS) {
+                byte[] record = stored.toBuilder().setLastHeartbeat(now).build().toByteArray();
+                writes.put(KeyPath.storePath(id), Bytes.wrap(record));
+            }
+        });
         return writes.returning(null);
     }
 

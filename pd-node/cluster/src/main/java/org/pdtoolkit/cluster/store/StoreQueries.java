@@ -42,24 +42,19 @@ public final class StoreQueries {
      * Returns the status of a store. Fails with an {@link ApiException} if the store is unknown.
      */
     public CompletableFuture<StoreStatus> status(long id) {
-        return cluster.query(
-                state -> {
-                    Store store = stores.get(id);
-                    if (store == null) {
-                        throw new ApiException(
-                                RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
-                    }
-                    return status(state.cluster(), store);
-                });
+        return cluster.query(state -> {
+            Store store = stores.get(id);
+            if (store == null) {
+                throw new ApiException(RequestErrors.STORE_NOT_THERE, Long.toUnsignedString(id));
+            }
+            return status(state.cluster(), store);
+        });
     }
 
     /** Returns the status of all stores, including tombstones, sorted by id. */
     public CompletableFuture<List<StoreStatus>> all() {
-        return cluster.query(
-                state ->
-                        stores.all().stream()
-                                .map(store -> status(state.cluster(), store))
-                                .toList());
+        return cluster.query(state ->
+                stores.all().stream().map(store -> status(state.cluster(), store)).toList());
     }
 
     /** Returns the stores that exist but have no record, sorted by id. */
@@ -111,17 +106,16 @@ public final class StoreQueries {
 
     /** Returns the distinct labels of all stores, compared case-insensitively. */
     public CompletableFuture<List<StoreLabel>> labels() {
-        return cluster.query(
-                state -> {
-                    Map<String, StoreLabel> distinct = new LinkedHashMap<>();
-                    for (Store store : stores.all()) {
-                        for (StoreLabel label : store.getLabelsList()) {
-                            String pair = label.getKey() + "=" + label.getValue();
-                            distinct.putIfAbsent(pair.toLowerCase(Locale.ROOT), label);
-                        }
-                    }
-                    return List.copyOf(distinct.values());
-                });
+        return cluster.query(state -> {
+            Map<String, StoreLabel> distinct = new LinkedHashMap<>();
+            for (Store store : stores.all()) {
+                for (StoreLabel label : store.getLabelsList()) {
+                    String pair = label.getKey() + "=" + label.getValue();
+                    distinct.putIfAbsent(pair.toLowerCase(Locale.ROOT), label);
+                }
+            }
+            return List.copyOf(distinct.values());
+        });
     }
 
     /** Returns the progress of a store that is Preparing or Removing; empty for any other store. */

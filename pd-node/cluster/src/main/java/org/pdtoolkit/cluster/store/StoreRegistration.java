@@ -53,17 +53,16 @@ public final class StoreRegistration {
      * @param store the store in the request, or null if the request has none
      */
     public CompletableFuture<Void> register(Store store) {
-        return cluster.change(
-                state -> {
-                    try {
-                        return decide(store);
-                    } catch (ApiException refused) {
-                        if (store != null) {
-                            state.refusedStores().onRefused(describe(store, refused));
-                        }
-                        throw refused;
-                    }
-                });
+        return cluster.change(state -> {
+            try {
+                return decide(store);
+            } catch (ApiException refused) {
+                if (store != null) {
+                    state.refusedStores().onRefused(describe(store, refused));
+                }
+                throw refused;
+            }
+        });
     }
 
     private Refusal describe(Store store, ApiException refused) {
@@ -80,14 +79,11 @@ public final class StoreRegistration {
     public void onOtherCluster(long storeId, String address, long own, long requested) {
         // The query fails only if this member is not the leader.
         CompletableFuture<Void> unused =
-                cluster.query(
-                        state -> {
-                            state.refusedStores()
-                                    .onRefused(
-                                            StoreRefusals.ofCluster(
-                                                    storeId, address, own, requested));
-                            return null;
-                        });
+                cluster.query(state -> {
+                    state.refusedStores()
+                            .onRefused(StoreRefusals.ofCluster(storeId, address, own, requested));
+                    return null;
+                });
     }
 
     private Change<Void> decide(Store store) {
@@ -118,14 +114,13 @@ public final class StoreRegistration {
         String path = KeyPath.storePath(kept.getId());
         boolean first = cluster.records().get(path) == null;
         return writes.put(path, Bytes.wrap(kept.toByteArray()))
-                .then(
-                        state -> {
-                            state.refusedStores().onRegistered(kept.getId());
-                            if (first) {
-                                state.cluster().stores().get(kept.getId()).markNew();
-                            }
-                            return null;
-                        });
+                .then(state -> {
+                    state.refusedStores().onRegistered(kept.getId());
+                    if (first) {
+                        state.cluster().stores().get(kept.getId()).markNew();
+                    }
+                    return null;
+                });
     }
 
     private static void checkEngine(Store store, ConfigDocument config, Settings settings) {
@@ -174,11 +169,10 @@ public final class StoreRegistration {
         return stores.all().stream()
                 .filter(other -> other.getId() != store.getId())
                 .filter(other -> !StoreDirectory.removed(other) && !other.getPhysicallyDestroyed())
-                .filter(
-                        other ->
-                                has(other, store.getAddress())
-                                        || (!store.getPeerAddress().isEmpty()
-                                                && has(other, store.getPeerAddress())))
+                .filter(other ->
+                        has(other, store.getAddress())
+                                || (!store.getPeerAddress().isEmpty()
+                                        && has(other, store.getPeerAddress())))
                 .findFirst();
     }
 

@@ -25,13 +25,10 @@ class RangeEventsTest {
     /** Returns each split and merge with its ranges, as in "split 2[a,z) 7[a,m) 2[m,z)". */
     private static List<String> lineage(RecordedCluster pd) {
         return pd.events(EventKind.SPLIT, EventKind.MERGE).stream()
-                .map(
-                        event ->
-                                event.ranges().stream()
-                                        .map(RangeEventsTest::text)
-                                        .collect(
-                                                Collectors.joining(
-                                                        " ", event.kind().label() + " ", "")))
+                .map(event ->
+                        event.ranges().stream()
+                                .map(RangeEventsTest::text)
+                                .collect(Collectors.joining(" ", event.kind().label() + " ", "")))
                 .toList();
     }
 

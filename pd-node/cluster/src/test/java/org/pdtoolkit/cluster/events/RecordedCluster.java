@@ -70,13 +70,12 @@ final class RecordedCluster {
         ReplicatedHistory replicated =
                 new ReplicatedHistory(history, "pd", 1, kv, Runnable::run, () -> 7);
         EventLog lines =
-                new EventLog(
-                        (level, marker, line) -> {
-                            log.add(level + " " + line.get());
-                            if (!EventLog.FREQUENT.equals(marker)) {
-                                rareLog.add(level + " " + line.get());
-                            }
-                        });
+                new EventLog((level, marker, line) -> {
+                    log.add(level + " " + line.get());
+                    if (!EventLog.FREQUENT.equals(marker)) {
+                        rareLog.add(level + " " + line.get());
+                    }
+                });
         recorder =
                 new EventRecorder(
                         scheduling, () -> records, replicated, lines, cluster::unixMillis);

@@ -25,14 +25,11 @@ class GcRulesTest {
                 Arrays.stream(text.split(" "))
                         .filter(part -> !part.isEmpty())
                         .map(part -> part.split(":"))
-                        .map(
-                                part ->
-                                        new Barrier(
-                                                Bytes.utf8(part[0]),
-                                                Long.parseUnsignedLong(part[1]),
-                                                part.length > 2
-                                                        ? Long.parseLong(part[2])
-                                                        : Barrier.NEVER))
+                        .map(part ->
+                                new Barrier(
+                                        Bytes.utf8(part[0]),
+                                        Long.parseUnsignedLong(part[1]),
+                                        part.length > 2 ? Long.parseLong(part[2]) : Barrier.NEVER))
                         .toList();
         return GcState.byId(barriers);
     }

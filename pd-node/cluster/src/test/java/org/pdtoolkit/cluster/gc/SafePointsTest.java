@@ -392,7 +392,7 @@ class SafePointsTest {
         for (int i = 0; i < GcStore.WAITING_MAX + 2; i++) {
             changes.add(gc.advanceTxnSafePoint(SHARED, i));
         }
-        assertTrue(changes.remove(changes.size() - 1).isCompletedExceptionally());
+        assertTrue(changes.removeLast().isCompletedExceptionally());
         while (!reads.isEmpty()) {
             reads.poll().run();
         }

@@ -93,7 +93,7 @@ class HeatRecorderTest {
         assertEquals(
                 List.of("0-10", "10-20", "20-30", "30-31"), periods(all.subList(0, 4), MINUTE));
         assertEquals(sample(9).ranges(), all.get(0).ranges());
-        assertEquals(sample(minutes - 1), all.get(all.size() - 1));
+        assertEquals(sample(minutes - 1), all.getLast());
         int[] coarse = new int[1];
         stored.scan(HistoryStream.HEAT_COARSE, 0, Long.MAX_VALUE, (t, p, bytes) -> coarse[0]++);
         assertEquals(minutes / 10, coarse[0]);

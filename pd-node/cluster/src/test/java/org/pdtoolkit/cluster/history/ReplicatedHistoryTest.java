@@ -73,7 +73,7 @@ class ReplicatedHistoryTest {
         List<ReplicatedEvent> kept = pd2.replicated();
         assertEquals(1 + ReplicatedHistory.LIMIT.perSubject(), kept.size());
         assertEquals(event(0, 1), kept.get(0).event());
-        assertEquals(event(5_000, 2), kept.get(kept.size() - 1).event());
+        assertEquals(event(5_000, 2), kept.getLast().event());
     }
 
     @Test

@@ -274,22 +274,16 @@ class KeyspacesTest {
         Map<String, Optional<String>> change = Map.of("d", Optional.of("4"));
         assertEquals(
                 lead + "key=c expected=4 actual=3",
-                refusal(
-                        () ->
-                                keyspaces.updateConfig(
-                                        "shop", change, Map.of("c", Optional.of("4")))));
+                refusal(() ->
+                        keyspaces.updateConfig("shop", change, Map.of("c", Optional.of("4")))));
         assertEquals(
                 lead + "c must be absent",
-                refusal(
-                        () ->
-                                keyspaces.updateConfig(
-                                        "shop", change, Map.of("c", Optional.empty()))));
+                refusal(() ->
+                        keyspaces.updateConfig("shop", change, Map.of("c", Optional.empty()))));
         assertEquals(
                 lead + "e does not exist",
-                refusal(
-                        () ->
-                                keyspaces.updateConfig(
-                                        "shop", change, Map.of("e", Optional.of("4")))));
+                refusal(() ->
+                        keyspaces.updateConfig("shop", change, Map.of("e", Optional.of("4")))));
         assertEquals(
                 Map.of("c", "3", "d", "4"),
                 keyspaces

@@ -84,7 +84,7 @@ class ExplanationsTest {
                     };
             peers.add(new Peer(id * 10 + store, store, role, false));
             if (text.endsWith("p")) {
-                region.pending(peers.get(peers.size() - 1));
+                region.pending(peers.getLast());
             }
         }
         region.span(new KeySpan(Bytes.utf8("k" + id), Bytes.utf8("k" + (id + 1))))
@@ -350,11 +350,10 @@ class ExplanationsTest {
                         true,
                         "1 3 4D 2I",
                         true)
-                .forEach(
-                        (peers, lost) -> {
-                            region(100, peers);
-                            assertEquals(lost, regionText().contains("NO_QUORUM"), peers);
-                        });
+                .forEach((peers, lost) -> {
+                    region(100, peers);
+                    assertEquals(lost, regionText().contains("NO_QUORUM"), peers);
+                });
     }
 
     @Test
@@ -412,14 +411,14 @@ class ExplanationsTest {
     @CsvSource(
             delimiter = '|',
             textBlock =
-                    """
-        TiDB_DDL_154 | table_rule_154_0 | change the placement policy of table 154 in SQL
-        TiDB_GLOBAL  | tidb_global_0    | ALTER RANGE global
-        TiDB_META    | tidb_meta_0      | ALTER RANGE meta
-        tiflash      | table-154-r      | SET TIFLASH REPLICA
-        pd           | restore-t154     | stop the online restore of table 154
-        reports      | copy             | rule
-        """)
+"""
+TiDB_DDL_154 | table_rule_154_0 | change the placement policy of table 154 in SQL
+TiDB_GLOBAL  | tidb_global_0    | ALTER RANGE global
+TiDB_META    | tidb_meta_0      | ALTER RANGE meta
+tiflash      | table-154-r      | SET TIFLASH REPLICA
+pd           | restore-t154     | stop the online restore of table 154
+reports      | copy             | rule
+""")
     void theAdviceForARuleNamesItsOwner(String group, String id, String advice) {
         Rule plain = Rule.of(group, id, Rule.Role.LEARNER, 5);
         region(100, "1 2 3 4L");

@@ -153,11 +153,8 @@ class RegionHeartbeatDecoderTest {
                                                 RegionFlow.mib(
                                                         message.getApproximateColumnarKvSize())));
         message.getDownPeersList()
-                .forEach(
-                        down ->
-                                region.down(
-                                        RegionMessages.peer(down.getPeer()),
-                                        down.getDownSeconds()));
+                .forEach(down ->
+                        region.down(RegionMessages.peer(down.getPeer()), down.getDownSeconds()));
         message.getPendingPeersList()
                 .forEach(pending -> region.pending(RegionMessages.peer(pending)));
         return region.build();

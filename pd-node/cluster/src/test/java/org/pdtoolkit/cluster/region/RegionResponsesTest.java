@@ -194,13 +194,12 @@ class RegionResponsesTest {
             for (long id : byPreviousKey) {
                 expected.addPrevKeyIdMap(id);
             }
-            found.forEach(
-                    (id, region) ->
-                            expected.putRegionsById(
-                                    id,
-                                    region == null
-                                            ? RegionResponse.getDefaultInstance()
-                                            : expected(region, buckets)));
+            found.forEach((id, region) ->
+                    expected.putRegionsById(
+                            id,
+                            region == null
+                                    ? RegionResponse.getDefaultInstance()
+                                    : expected(region, buckets)));
             byte[] encoded = RegionResponses.query(HEADER, byKey, byPreviousKey, found, buckets);
             assertEquals(expected.build(), QueryRegionResponse.parseFrom(encoded));
         }

@@ -52,13 +52,12 @@ class ServiceSharesTest {
     void aLimitIsDividedByPriorityThenByUse(String groups, String shares) {
         String found =
                 ServiceShares.of(100, wishes(groups)).entrySet().stream()
-                        .map(
-                                each ->
-                                        each.getKey().name()
-                                                + "="
-                                                + (long) each.getValue().fillRate()
-                                                + "/"
-                                                + each.getValue().burst())
+                        .map(each ->
+                                each.getKey().name()
+                                        + "="
+                                        + (long) each.getValue().fillRate()
+                                        + "/"
+                                        + each.getValue().burst())
                         .collect(Collectors.joining(" "));
         assertEquals(shares, found);
     }

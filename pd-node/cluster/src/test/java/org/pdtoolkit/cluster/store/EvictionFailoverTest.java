@@ -55,11 +55,9 @@ class EvictionFailoverTest {
     }
 
     private void change(Function<Schedulers, Schedulers.Changes> request) {
-        leader.change(
-                        state ->
-                                SchedulerRecords.writes(
-                                                request.apply(state.schedulers()), leader.records())
-                                        .returning(null))
+        leader.change(state ->
+                        SchedulerRecords.writes(request.apply(state.schedulers()), leader.records())
+                                .returning(null))
                 .join();
     }
 
@@ -110,11 +108,10 @@ class EvictionFailoverTest {
     void anEvictionLastsUntilTheStoreItselfReportsThatItIsHealthy(String trouble) {
         change(schedulers -> schedulers.add(SchedulerType.EVICT_SLOW_TREND, List.of()));
         change(s -> s.configure("evict-slow-trend-scheduler", Map.of("recovery-duration", 0)));
-        change(
-                s ->
-                        s.configure(
-                                SLOW_STORE,
-                                Map.of("recovery-duration", 0, "enable-network-slow-store", true)));
+        change(s ->
+                s.configure(
+                        SLOW_STORE,
+                        Map.of("recovery-duration", 0, "enable-network-slow-store", true)));
         run(id -> id == 2 ? stats(trouble) : HEALTHY);
         assertEquals(List.of(2L), evicted());
 

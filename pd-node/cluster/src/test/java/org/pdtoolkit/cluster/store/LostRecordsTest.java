@@ -157,13 +157,10 @@ class LostRecordsTest {
     void aTombstoneThatIsDeletedAfterARecoveryIsGone() {
         register(LOST);
         recover();
-        cluster.change(
-                        unused ->
-                                StoreRecords.delete(
-                                                new Change.Writes(),
-                                                cluster.records(),
-                                                stores.get(LOST))
-                                        .returning(null))
+        cluster.change(unused ->
+                        StoreRecords.delete(
+                                        new Change.Writes(), cluster.records(), stores.get(LOST))
+                                .returning(null))
                 .join();
         stores.onUnregisteredHeartbeat(LOST);
         assertFalse(stores.mayExist(LOST));

@@ -453,12 +453,10 @@ class NewLeaderEvidenceTest {
                         KeyPath.storeWeightPath(3, true), Bytes.utf8("NaN"));
         reader.read(
                 invalid.keySet(), cluster.records().with(optional(invalid)), cluster.scheduling);
-        invalid.forEach(
-                (path, value) -> {
-                    assertTrue(state.failures().isInvalid(path), path);
-                    assertThrows(
-                            IllegalArgumentException.class, () -> reader.validate(path, value));
-                });
+        invalid.forEach((path, value) -> {
+            assertTrue(state.failures().isInvalid(path), path);
+            assertThrows(IllegalArgumentException.class, () -> reader.validate(path, value));
+        });
         assertTrue(state.failures().blocksScheduling());
         assertEquals(1, state.stores().get(3).leaderWeight());
     }

@@ -135,9 +135,9 @@ class StoreLimitWritesTest {
                 KeyPath.CONFIG,
                 Bytes.utf8(
                         """
-                {"schedule":{"store-limit":{"1":{"add-peer":15,"remove-peer":15},
-                "2":{"add-peer":15,"remove-peer":15},"3":{"add-peer":7,"remove-peer":8}}}}
-                """));
+                        {"schedule":{"store-limit":{"1":{"add-peer":15,"remove-peer":15},
+                        "2":{"add-peer":15,"remove-peer":15},"3":{"add-peer":7,"remove-peer":8}}}}
+                        """));
         LongStream.rangeClosed(1, 4).forEach(id -> put(id, "tikv"));
 
         remove(1);

@@ -88,11 +88,10 @@ public final class MemoryKv implements ReplicatedKv, PdKv {
 
     @Override
     public CompletableFuture<OpResult.Range> range(Op.Range range) {
-        return answered(
-                () -> {
-                    machine.check(range);
-                    return machine.range(range);
-                });
+        return answered(() -> {
+            machine.check(range);
+            return machine.range(range);
+        });
     }
 
     @Override
@@ -112,14 +111,10 @@ public final class MemoryKv implements ReplicatedKv, PdKv {
 
     @SuppressWarnings("unchecked")
     private <T extends OpResult> CompletableFuture<T> written(Op op) {
-        return answered(
-                () -> {
-                    machine.check(op);
-                    return (T)
-                            apply(
-                                    new Command.Write(op),
-                                    outcome -> ((Outcome.Done) outcome).result());
-                });
+        return answered(() -> {
+            machine.check(op);
+            return (T) apply(new Command.Write(op), outcome -> ((Outcome.Done) outcome).result());
+        });
     }
 
     private synchronized <T> T apply(Command command, Function<Outcome, T> result) {

@@ -79,19 +79,17 @@ public final class ScriptedScheduling implements PdScheduling {
     @Override
     public synchronized <T> CompletableFuture<T> change(Function<Scheduling, Change<T>> decision) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        changes.execute(
-                () -> {
-                    CompletableFuture<T> unused =
-                            query(state -> write(decision.apply(state)))
-                                    .whenComplete(
-                                            (result, error) -> {
-                                                if (error == null) {
-                                                    answer.complete(result);
-                                                } else {
-                                                    answer.completeExceptionally(error);
-                                                }
-                                            });
-                });
+        changes.execute(() -> {
+            CompletableFuture<T> unused =
+                    query(state -> write(decision.apply(state)))
+                            .whenComplete((result, error) -> {
+                                if (error == null) {
+                                    answer.complete(result);
+                                } else {
+                                    answer.completeExceptionally(error);
+                                }
+                            });
+        });
         return answer;
     }
 

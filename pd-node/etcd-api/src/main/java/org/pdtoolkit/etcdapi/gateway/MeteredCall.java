@@ -57,11 +57,10 @@ final class MeteredCall<Q, A extends Message> extends SimpleForwardingClientCall
                 return;
             }
             if (memory.add(size)) {
-                enqueue(
-                        () -> {
-                            listener.onMessage(response);
-                            memory.add(unary ? 0 : -size);
-                        });
+                enqueue(() -> {
+                    listener.onMessage(response);
+                    memory.add(unary ? 0 : -size);
+                });
             } else {
                 fail(ClientMemory.GATEWAY.refusal());
             }
@@ -74,14 +73,13 @@ final class MeteredCall<Q, A extends Message> extends SimpleForwardingClientCall
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            enqueue(
-                    () -> {
-                        try {
-                            listener.onClose(failure == null ? status : failure, trailers);
-                        } finally {
-                            memory.close();
-                        }
-                    });
+            enqueue(() -> {
+                try {
+                    listener.onClose(failure == null ? status : failure, trailers);
+                } finally {
+                    memory.close();
+                }
+            });
         }
 
         private void fail(Status status) {

@@ -56,12 +56,11 @@ final class WebSocketCall<Q extends Message, A extends Message> extends ClientCa
 
     @Override
     public void subscribe(Flow.Subscriber<? super List<ByteBuffer>> client) {
-        executor.execute(
-                () -> {
-                    call.start(this, metadata);
-                    responses.subscribe(client);
-                    started.complete(null);
-                });
+        executor.execute(() -> {
+            call.start(this, metadata);
+            responses.subscribe(client);
+            started.complete(null);
+        });
     }
 
     @Override

@@ -113,10 +113,8 @@ final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
             return removeHere(id);
         }
         return toLeader.otherLeader()
-                .map(
-                        channel ->
-                                removeAt(channel, request)
-                                        .exceptionallyCompose(e -> afterRefusal(id, e)))
+                .map(channel ->
+                        removeAt(channel, request).exceptionallyCompose(e -> afterRefusal(id, e)))
                 .orElseGet(() -> removeHere(id));
     }
 
@@ -140,11 +138,10 @@ final class ClusterGrpcService extends ClusterGrpc.ClusterImplBase {
 
     private CompletableFuture<MemberRemoveResponse> removeHere(long id) {
         return members.remove(id)
-                .thenApply(
-                        changed ->
-                                MemberRemoveResponse.newBuilder()
-                                        .addAllMembers(members(changed.members()))
-                                        .build());
+                .thenApply(changed ->
+                        MemberRemoveResponse.newBuilder()
+                                .addAllMembers(members(changed.members()))
+                                .build());
     }
 
     @Override

@@ -57,14 +57,13 @@ final class ElectionObserver {
     private void poll() {
         tools.reads()
                 .range(keys.first())
-                .whenComplete(
-                        (found, failure) -> {
-                            if (failure != null) {
-                                fail(failure);
-                            } else {
-                                found(found);
-                            }
-                        });
+                .whenComplete((found, failure) -> {
+                    if (failure != null) {
+                        fail(failure);
+                    } else {
+                        found(found);
+                    }
+                });
     }
 
     private synchronized void found(OpResult.Range found) {

@@ -80,16 +80,15 @@ public final class EtcdServices implements AutoCloseable {
                                         .bindService(),
                                 new AuthGrpcService(who, headers).bindService())
                         .stream()
-                        .map(
-                                service ->
-                                        ServerInterceptors.interceptForward(
-                                                service,
-                                                learner,
-                                                version,
-                                                leader,
-                                                leaderOnly,
-                                                access,
-                                                new WaitingCalls()))
+                        .map(service ->
+                                ServerInterceptors.interceptForward(
+                                        service,
+                                        learner,
+                                        version,
+                                        leader,
+                                        leaderOnly,
+                                        access,
+                                        new WaitingCalls()))
                         .map(messages::before)
                         .<BindableService>map(service -> () -> service)
                         .toList();

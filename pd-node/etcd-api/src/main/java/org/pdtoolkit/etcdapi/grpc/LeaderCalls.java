@@ -82,11 +82,10 @@ final class LeaderCalls {
             return asked == null
                     ? Retry.again()
                     : asked.thenApply(Optional::of)
-                            .exceptionallyCompose(
-                                    failure ->
-                                            isRetriable(failure)
-                                                    ? Retry.again()
-                                                    : CompletableFuture.failedFuture(failure));
+                            .exceptionallyCompose(failure ->
+                                    isRetriable(failure)
+                                            ? Retry.again()
+                                            : CompletableFuture.failedFuture(failure));
         }
 
         /** Starts the request, or returns {@code null} if no leader with a client URL is known. */

@@ -142,11 +142,10 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
     private <T> CompletableFuture<T> confirmingAbsence(
             Supplier<CompletableFuture<T>> lookup, Predicate<T> absent) {
         return lookup.get()
-                .thenCompose(
-                        first ->
-                                absent.test(first)
-                                        ? kv.barrier().thenCompose(applied -> lookup.get())
-                                        : CompletableFuture.completedFuture(first));
+                .thenCompose(first ->
+                        absent.test(first)
+                                ? kv.barrier().thenCompose(applied -> lookup.get())
+                                : CompletableFuture.completedFuture(first));
     }
 
     /**
@@ -233,13 +232,11 @@ final class LeaseGrpcService extends LeaseGrpc.LeaseImplBase {
     private static CompletableFuture<Long> forward(
             Context caller, Channel channel, LeaseKeepAliveRequest request) {
         FirstResponse<LeaseKeepAliveResponse> answer = new FirstResponse<>();
-        caller.run(
-                () -> {
-                    StreamObserver<LeaseKeepAliveRequest> requests =
-                            stub(channel).leaseKeepAlive(answer);
-                    requests.onNext(request);
-                    requests.onCompleted();
-                });
+        caller.run(() -> {
+            StreamObserver<LeaseKeepAliveRequest> requests = stub(channel).leaseKeepAlive(answer);
+            requests.onNext(request);
+            requests.onCompleted();
+        });
         return answer.future().thenApply(LeaseKeepAliveResponse::getTTL);
     }
 

@@ -47,17 +47,16 @@ final class LockGrpcService extends LockGrpc.LockImplBase {
             LockWaiter.Dependencies mine, LockWaiter.Held held) {
         return mine.kv()
                 .range(Op.Range.of(held.key()))
-                .thenApply(
-                        found -> {
-                            if (found.first() == null
-                                    || found.first().createRevision() != held.createRevision()) {
-                                throw SESSION_EXPIRED.asRuntimeException();
-                            }
-                            return LockResponse.newBuilder()
-                                    .setHeader(headers.at(found.revision()))
-                                    .setKey(KvResponses.bytes(held.key()))
-                                    .build();
-                        });
+                .thenApply(found -> {
+                    if (found.first() == null
+                            || found.first().createRevision() != held.createRevision()) {
+                        throw SESSION_EXPIRED.asRuntimeException();
+                    }
+                    return LockResponse.newBuilder()
+                            .setHeader(headers.at(found.revision()))
+                            .setKey(KvResponses.bytes(held.key()))
+                            .build();
+                });
     }
 
     @Override

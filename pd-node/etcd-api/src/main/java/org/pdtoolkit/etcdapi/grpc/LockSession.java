@@ -40,16 +40,15 @@ final class LockSession {
         }
         Context caller = Context.current();
         return kv.leaseGrant(0, TTL_SECONDS)
-                .thenApply(
-                        granted ->
-                                new LockSession(
-                                        kv,
-                                        granted.id(),
-                                        timer.scheduleWithFixedDelay(
-                                                () -> leases.renew(caller, granted.id()),
-                                                RENEWAL_SECONDS,
-                                                RENEWAL_SECONDS,
-                                                TimeUnit.SECONDS)));
+                .thenApply(granted ->
+                        new LockSession(
+                                kv,
+                                granted.id(),
+                                timer.scheduleWithFixedDelay(
+                                        () -> leases.renew(caller, granted.id()),
+                                        RENEWAL_SECONDS,
+                                        RENEWAL_SECONDS,
+                                        TimeUnit.SECONDS)));
     }
 
     long lease() {

@@ -68,14 +68,13 @@ final class LockWaiter {
                 .thenCompose(this::putKey)
                 .thenCompose(this::proclaim)
                 .thenCompose(this::waitForTurn)
-                .whenComplete(
-                        (result, failure) -> {
-                            if (failure == null) {
-                                session.close();
-                            } else {
-                                leave();
-                            }
-                        });
+                .whenComplete((result, failure) -> {
+                    if (failure == null) {
+                        session.close();
+                    } else {
+                        leave();
+                    }
+                });
     }
 
     /** Cancels the attempt. Has no effect if the lock is already held. */
@@ -115,15 +114,12 @@ final class LockWaiter {
         }
         return tools.kv()
                 .txn(QueueKeys.proclaim(own, created, value, lease))
-                .thenApply(
-                        done -> {
-                            if (!done.succeeded()) {
-                                throw ErrorCatalogue.ETCD_ELECTION_NOT_LEADER
-                                        .status()
-                                        .asRuntimeException();
-                            }
-                            return mine;
-                        });
+                .thenApply(done -> {
+                    if (!done.succeeded()) {
+                        throw ErrorCatalogue.ETCD_ELECTION_NOT_LEADER.status().asRuntimeException();
+                    }
+                    return mine;
+                });
     }
 
     private CompletableFuture<Held> waitForTurn(Held mine) {

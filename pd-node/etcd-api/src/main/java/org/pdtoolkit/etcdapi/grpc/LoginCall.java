@@ -42,11 +42,10 @@ final class LoginCall {
                                 changed -> access.tokens().issue(user, changed),
                                 access.passwords().executor());
         return token.handle((issued, failure) -> failure)
-                .thenCompose(
-                        failure ->
-                                isStaleAuthRevision(failure) && number < ATTEMPTS_MAX
-                                        ? attempt(auth.local(), number + 1)
-                                        : token);
+                .thenCompose(failure ->
+                        isStaleAuthRevision(failure) && number < ATTEMPTS_MAX
+                                ? attempt(auth.local(), number + 1)
+                                : token);
     }
 
     private CompletableFuture<Boolean> check(AuthView view) {

@@ -150,12 +150,11 @@ final class MaintenanceGrpcService extends MaintenanceGrpc.MaintenanceImplBase {
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> client) {
         SnapshotCall call = new SnapshotCall((ServerCallStreamObserver<SnapshotResponse>) client);
         CompletableFuture<Void> answer = new CompletableFuture<>();
-        answer.whenComplete(
-                (done, failure) -> {
-                    if (failure != null) {
-                        call.fail(failure);
-                    }
-                });
+        answer.whenComplete((done, failure) -> {
+            if (failure != null) {
+                call.fail(failure);
+            }
+        });
         pool.execute(
                 () -> {
                     if (!call.isCancelled()) {

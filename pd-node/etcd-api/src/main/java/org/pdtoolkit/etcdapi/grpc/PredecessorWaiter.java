@@ -48,16 +48,15 @@ final class PredecessorWaiter {
 
     private void poll() {
         reads.range(keys.lastUpTo(createRevision - 1))
-                .whenComplete(
-                        (found, failure) -> {
-                            if (failure != null) {
-                                done.completeExceptionally(failure);
-                            } else if (found.first() == null) {
-                                done.complete(null);
-                            } else {
-                                follow(found);
-                            }
-                        });
+                .whenComplete((found, failure) -> {
+                    if (failure != null) {
+                        done.completeExceptionally(failure);
+                    } else if (found.first() == null) {
+                        done.complete(null);
+                    } else {
+                        follow(found);
+                    }
+                });
     }
 
     private synchronized void follow(OpResult.Range found) {

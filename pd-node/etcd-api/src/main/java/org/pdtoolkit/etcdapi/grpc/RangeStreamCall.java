@@ -120,14 +120,13 @@ final class RangeStreamCall {
             response.setHeader(headers.at(shownRevision))
                     .setMore(chunk.more())
                     .setCount(before + chunk.count());
-            finish(
-                    () -> {
-                        client.onNext(wrap(response.build()));
-                        client.onCompleted();
-                    });
+            finish(() -> {
+                client.onNext(wrap(response.build()));
+                client.onCompleted();
+            });
             return;
         }
-        from = chunk.pairs().get(chunk.pairs().size() - 1).key().concat(SUCCESSOR);
+        from = chunk.pairs().getLast().key().concat(SUCCESSOR);
         RangeResponse message = response.build();
         adjust(message.getSerializedSize());
         client.onNext(wrap(message));

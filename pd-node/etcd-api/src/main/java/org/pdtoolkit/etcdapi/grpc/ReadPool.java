@@ -55,14 +55,13 @@ final class ReadPool implements AutoCloseable {
             Runnable read =
                     Context.current().wrap(() -> relay(kv.range(range.asSerializable()), answer));
             kv.barrier()
-                    .whenComplete(
-                            (done, failure) -> {
-                                if (failure != null) {
-                                    answer.completeExceptionally(failure);
-                                } else {
-                                    execute(read, answer);
-                                }
-                            });
+                    .whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            answer.completeExceptionally(failure);
+                        } else {
+                            execute(read, answer);
+                        }
+                    });
         }
         return answer;
     }
@@ -73,14 +72,13 @@ final class ReadPool implements AutoCloseable {
     }
 
     private static <T> void relay(CompletableFuture<T> from, CompletableFuture<T> to) {
-        from.whenComplete(
-                (value, failure) -> {
-                    if (failure != null) {
-                        to.completeExceptionally(failure);
-                    } else {
-                        to.complete(value);
-                    }
-                });
+        from.whenComplete((value, failure) -> {
+            if (failure != null) {
+                to.completeExceptionally(failure);
+            } else {
+                to.complete(value);
+            }
+        });
     }
 
     @Override

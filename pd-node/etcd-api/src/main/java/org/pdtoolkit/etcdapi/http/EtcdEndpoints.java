@@ -87,11 +87,10 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
     private CompletionStage<HttpReply> health(HttpCall call, List<String> variables) {
         boolean serializable = Query.values(call, "serializable").contains("true");
         return checks.unhealthyReason(serializable, Query.values(call, "exclude"))
-                .thenApply(
-                        reason -> {
-                            (reason.isEmpty() ? healthy : unhealthy).increment();
-                            return health(reason);
-                        });
+                .thenApply(reason -> {
+                    (reason.isEmpty() ? healthy : unhealthy).increment();
+                    return health(reason);
+                });
     }
 
     private static HttpReply health(Optional<String> reason) {
@@ -116,13 +115,12 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
                             checks.failureOf(one),
                             (before, failure) -> before + line(one, failure));
         }
-        return lines.thenApply(
-                text -> {
-                    if (text.contains("[-]")) {
-                        return HttpResponses.plain(503, text + "\n");
-                    }
-                    return HttpResponses.plain(200, (verbose ? text : "") + "ok\n");
-                });
+        return lines.thenApply(text -> {
+            if (text.contains("[-]")) {
+                return HttpResponses.plain(503, text + "\n");
+            }
+            return HttpResponses.plain(200, (verbose ? text : "") + "ok\n");
+        });
     }
 
     private static String line(HealthChecks.Check check, Optional<String> failure) {

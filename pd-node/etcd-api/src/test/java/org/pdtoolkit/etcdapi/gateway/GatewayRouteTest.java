@@ -26,15 +26,14 @@ class GatewayRouteTest {
         }
         List<String> ours =
                 GatewayRoute.ROUTES.stream()
-                        .map(
-                                route ->
-                                        String.join(
-                                                "\t",
-                                                route.method().getServiceName().replace('.', '\t'),
-                                                route.method().getBareMethodName(),
-                                                "POST",
-                                                route.path(),
-                                                "*"))
+                        .map(route ->
+                                String.join(
+                                        "\t",
+                                        route.method().getServiceName().replace('.', '\t'),
+                                        route.method().getBareMethodName(),
+                                        "POST",
+                                        route.path(),
+                                        "*"))
                         .toList();
         assertEquals(original, ours);
     }

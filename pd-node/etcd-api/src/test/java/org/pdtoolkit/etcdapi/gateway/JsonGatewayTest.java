@@ -122,13 +122,12 @@ class JsonGatewayTest {
                             .setBlob(ByteString.copyFrom(new byte[CHUNK_BYTES]))
                             .build();
             call.setOnCancelHandler(cancelled::countDown);
-            call.setOnReadyHandler(
-                    () -> {
-                        while (call.isReady()) {
-                            chunks.incrementAndGet();
-                            call.onNext(chunk);
-                        }
-                    });
+            call.setOnReadyHandler(() -> {
+                while (call.isReady()) {
+                    chunks.incrementAndGet();
+                    call.onNext(chunk);
+                }
+            });
         }
     }
 

@@ -255,35 +255,26 @@ class KvGrpcServiceTest {
         assertEquals(noKey, refusal(() -> kv.deleteRange(DeleteRangeRequest.getDefaultInstance())));
         assertEquals(
                 "INVALID_ARGUMENT: etcdserver: key not found",
-                refusal(
-                        () ->
-                                kv.txn(
-                                        TxnRequest.newBuilder()
-                                                .addSuccess(RequestOp.getDefaultInstance())
-                                                .build())));
+                refusal(() ->
+                        kv.txn(
+                                TxnRequest.newBuilder()
+                                        .addSuccess(RequestOp.getDefaultInstance())
+                                        .build())));
         String sort = "INVALID_ARGUMENT: etcdserver: invalid sort option";
         assertEquals(sort, refusal(() -> kv.range(mine().setSortOrderValue(3).build())));
         assertEquals(sort, refusal(() -> kv.range(mine().setSortTargetValue(-1).build())));
         assertEquals(
                 "UNIMPLEMENTED: RangeStream does not support custom sort orders",
-                refusal(
-                        () ->
-                                kv.rangeStream(
-                                                mine().setSortOrder(RangeRequest.SortOrder.DESCEND)
-                                                        .build())
-                                        .hasNext()));
+                refusal(() ->
+                        kv.rangeStream(mine().setSortOrder(RangeRequest.SortOrder.DESCEND).build())
+                                .hasNext()));
         assertEquals(
                 "UNIMPLEMENTED: RangeStream does not support revision filters",
                 refusal(() -> kv.rangeStream(mine().setMaxModRevision(1).build()).hasNext()));
         assertEquals(
                 "NOT_FOUND: etcdserver: requested lease not found",
-                refusal(
-                        () ->
-                                kv.put(
-                                        PutRequest.newBuilder()
-                                                .setKey(key("a"))
-                                                .setLease(99)
-                                                .build())));
+                refusal(() ->
+                        kv.put(PutRequest.newBuilder().setKey(key("a")).setLease(99).build())));
     }
 
     @ParameterizedTest

@@ -157,13 +157,12 @@ class LockAndElectionTest {
         String unknownLease = "UNKNOWN: etcdserver: requested lease not found";
         assertEquals(
                 unknownLease,
-                refusal(
-                        () ->
-                                blocking.lock(
-                                        LockRequest.newBuilder()
-                                                .setName(bytes("U"))
-                                                .setLease(12345)
-                                                .build())));
+                refusal(() ->
+                        blocking.lock(
+                                LockRequest.newBuilder()
+                                        .setName(bytes("U"))
+                                        .setLease(12345)
+                                        .build())));
         assertEquals(unknownLease, refusal(() -> election.campaign(candidate("U", "v", 12345))));
         assertEquals("UNKNOWN: election: no leader", refusal(() -> election.leader(of("U"))));
         String missing = "UNKNOWN: \"leader\" field must be provided";

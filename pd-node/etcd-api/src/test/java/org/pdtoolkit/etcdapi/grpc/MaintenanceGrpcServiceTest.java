@@ -147,7 +147,7 @@ class MaintenanceGrpcServiceTest {
     void aSnapshotComesInBlobsThatAddUpToItsDigest() {
         List<SnapshotResponse> messages = new ArrayList<>();
         snapshot().forEachRemaining(messages::add);
-        SnapshotResponse last = messages.remove(messages.size() - 1);
+        SnapshotResponse last = messages.removeLast();
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         long size = messages.get(0).getRemainingBytes() + messages.get(0).getBlob().size();
         assertTrue(size > 2L * BLOB_BYTES, "more than two blobs");

@@ -60,14 +60,13 @@ public final class AuthRecords {
                 batch.delete(Space.META, prefix.concat(Bytes.utf8(name)));
             }
         }
-        after.forEach(
-                (name, value) -> {
-                    if (!value.equals(before.get(name))) {
-                        ByteWriter record = record();
-                        write.accept(record, value);
-                        batch.put(Space.META, prefix.concat(Bytes.utf8(name)), record.toBytes());
-                    }
-                });
+        after.forEach((name, value) -> {
+            if (!value.equals(before.get(name))) {
+                ByteWriter record = record();
+                write.accept(record, value);
+                batch.put(Space.META, prefix.concat(Bytes.utf8(name)), record.toBytes());
+            }
+        });
     }
 
     public static AuthState load(OrderedStore.View view) {

@@ -189,11 +189,10 @@ public final class LeaseTable {
     public synchronized List<Long> ids() {
         List<Lease> sorted = new ArrayList<>(leases.values());
         sorted.sort(
-                Comparator.<Lease>comparingLong(
-                                lease ->
-                                        lease.expiryNanos == Lease.UNTIMED
-                                                ? after(lastNowNanos, lease.ttlSeconds)
-                                                : lease.expiryNanos)
+                Comparator.<Lease>comparingLong(lease ->
+                                lease.expiryNanos == Lease.UNTIMED
+                                        ? after(lastNowNanos, lease.ttlSeconds)
+                                        : lease.expiryNanos)
                         .thenComparingLong(lease -> lease.ttlSeconds)
                         .thenComparingLong(lease -> lease.id));
         List<Long> ids = new ArrayList<>(sorted.size());

@@ -36,13 +36,12 @@ final class LeaseRecords {
         try (OrderedStore.View view = store.view()) {
             load(view, table::grant);
         }
-        index.visitAll(
-                (key, newest) -> {
-                    if (newest.lease() != 0) {
-                        table.move(key, 0, newest.lease());
-                    }
-                    return true;
-                });
+        index.visitAll((key, newest) -> {
+            if (newest.lease() != 0) {
+                table.move(key, 0, newest.lease());
+            }
+            return true;
+        });
     }
 
     /** Passes the id and TTL of each stored lease to {@code leases}. */

@@ -428,24 +428,20 @@ public final class WatchHub {
         for (RevisionChanges changed : page.revisions()) {
             RevisionEvents made = new RevisionEvents(mvcc, changed);
             match(index, made)
-                    .forEach(
-                            (watcher, indexes) -> {
-                                List<Event> mine =
-                                        events.computeIfAbsent(watcher, key -> new ArrayList<>());
-                                boolean previous = watcher.request.previous();
-                                indexes.forEach(i -> mine.add(made.event(i, previous)));
-                            });
+                    .forEach((watcher, indexes) -> {
+                        List<Event> mine =
+                                events.computeIfAbsent(watcher, key -> new ArrayList<>());
+                        boolean previous = watcher.request.previous();
+                        indexes.forEach(i -> mine.add(made.event(i, previous)));
+                    });
         }
         return events;
     }
 
     /** Returns a page of history, or {@code null} if {@code from} is compacted. */
     private HistoryPage page(long from, long until, Predicate<Bytes> wanted) {
-        return mvcc.read(
-                view ->
-                        from < view.compactRevision()
-                                ? null
-                                : view.history(from, until, wanted, PAGE));
+        return mvcc.read(view ->
+                from < view.compactRevision() ? null : view.history(from, until, wanted, PAGE));
     }
 
     private void compacted(Watcher watcher, long compactRevision) {

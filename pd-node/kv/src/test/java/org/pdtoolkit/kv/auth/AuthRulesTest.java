@@ -54,32 +54,32 @@ class AuthRulesTest {
             delimiter = '|',
             textBlock =
                     """
-            ENABLED | CHANGE | ERROR
-            false | user-add '' | USER_EMPTY
-            false | user-add alice | USER_EXISTS
-            false | user-delete bob | USER_NOT_FOUND
-            true | user-delete root | INVALID_AUTH_MANAGEMENT
-            false | password bob | USER_NOT_FOUND
-            # the user is looked up before the role
-            false | grant-role bob r9 | USER_NOT_FOUND
-            false | grant-role alice r9 | ROLE_NOT_FOUND
-            false | revoke-role bob r1 | USER_NOT_FOUND
-            false | revoke-role alice r2 | ROLE_NOT_GRANTED
-            true | revoke-role root root | INVALID_AUTH_MANAGEMENT
-            false | role-add '' | ROLE_EMPTY
-            false | role-add r1 | ROLE_EXISTS
-            false | role-delete r9 | ROLE_NOT_FOUND
-            # the range is looked at before the role
-            true | role-delete root | INVALID_AUTH_MANAGEMENT
-            false | grant r9 b a | INVALID_AUTH_MANAGEMENT
-            false | grant r1 a a | INVALID_AUTH_MANAGEMENT
-            false | grant r1 '' z | INVALID_AUTH_MANAGEMENT
-            false | grant r9 a b | ROLE_NOT_FOUND
-            false | revoke r9 a b | ROLE_NOT_FOUND
-            false | revoke r1 a b | PERMISSION_NOT_GRANTED
-            false | login alice 7 | AUTH_NOT_ENABLED
-            true | login alice 6 | AUTH_OLD_REVISION
-            """)
+                    ENABLED | CHANGE | ERROR
+                    false | user-add '' | USER_EMPTY
+                    false | user-add alice | USER_EXISTS
+                    false | user-delete bob | USER_NOT_FOUND
+                    true | user-delete root | INVALID_AUTH_MANAGEMENT
+                    false | password bob | USER_NOT_FOUND
+                    # the user is looked up before the role
+                    false | grant-role bob r9 | USER_NOT_FOUND
+                    false | grant-role alice r9 | ROLE_NOT_FOUND
+                    false | revoke-role bob r1 | USER_NOT_FOUND
+                    false | revoke-role alice r2 | ROLE_NOT_GRANTED
+                    true | revoke-role root root | INVALID_AUTH_MANAGEMENT
+                    false | role-add '' | ROLE_EMPTY
+                    false | role-add r1 | ROLE_EXISTS
+                    false | role-delete r9 | ROLE_NOT_FOUND
+                    # the range is looked at before the role
+                    true | role-delete root | INVALID_AUTH_MANAGEMENT
+                    false | grant r9 b a | INVALID_AUTH_MANAGEMENT
+                    false | grant r1 a a | INVALID_AUTH_MANAGEMENT
+                    false | grant r1 '' z | INVALID_AUTH_MANAGEMENT
+                    false | grant r9 a b | ROLE_NOT_FOUND
+                    false | revoke r9 a b | ROLE_NOT_FOUND
+                    false | revoke r1 a b | PERMISSION_NOT_GRANTED
+                    false | login alice 7 | AUTH_NOT_ENABLED
+                    true | login alice 6 | AUTH_OLD_REVISION
+                    """)
     void isRefused(boolean enabled, String change, String error) {
         if (enabled) {
             does("enable");

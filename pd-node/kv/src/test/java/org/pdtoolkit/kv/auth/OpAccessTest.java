@@ -67,40 +67,40 @@ class OpAccessTest {
             delimiter = '|',
             textBlock =
                     """
-            OP | ALLOWED
-            get b | true
-            get a | false
-            get k | true
-            get k\\0 | false
-            # adjacent grants of two roles merge
-            get b f | true
-            get b f\\0 | false
-            get a f | false
-            get k l | false
-            get b \\0 | false
-            # a range without keys is nobody's
-            get d c | false
-            get d d | false
-            put c | true
-            put b | false
-            put g | false
-            put f prev | false
-            put d prev | true
-            del c g | true
-            del c h | false
-            del c e prev | true
-            del c g prev | false
-            put d lease | false
-            put d free-lease | true
-            txn-if b | true
-            txn-if a | false
-            txn-then put g | false
-            txn-else put g | false
-            txn-else put c | true
-            txn-deep put g | false
-            txn-deep put c | true
-            txn-deep-if a | false
-            """)
+                    OP | ALLOWED
+                    get b | true
+                    get a | false
+                    get k | true
+                    get k\\0 | false
+                    # adjacent grants of two roles merge
+                    get b f | true
+                    get b f\\0 | false
+                    get a f | false
+                    get k l | false
+                    get b \\0 | false
+                    # a range without keys is nobody's
+                    get d c | false
+                    get d d | false
+                    put c | true
+                    put b | false
+                    put g | false
+                    put f prev | false
+                    put d prev | true
+                    del c g | true
+                    del c h | false
+                    del c e prev | true
+                    del c g prev | false
+                    put d lease | false
+                    put d free-lease | true
+                    txn-if b | true
+                    txn-if a | false
+                    txn-then put g | false
+                    txn-else put g | false
+                    txn-else put c | true
+                    txn-deep put g | false
+                    txn-deep put c | true
+                    txn-deep-if a | false
+                    """)
     void aUserMayDoWhatItsRolesAllowTogether(String text, boolean allowed) {
         Op op = parse(text.replace("\\0", "\0").split(" "));
         assertEquals(allowed, allows(of("alice"), op));

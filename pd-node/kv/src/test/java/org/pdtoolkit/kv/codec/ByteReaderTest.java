@@ -17,15 +17,15 @@ class ByteReaderTest {
             delimiter = '|',
             textBlock =
                     """
-            NUMBER               | UNSIGNED             | SIGNED
-            0                    | 00                   | 00
-            1                    | 01                   | 02
-            -1                   | ffffffffffffffffff01 | 01
-            127                  | 7f                   | fe01
-            128                  | 8001                 | 8002
-            9223372036854775807  | ffffffffffffffff7f   | feffffffffffffffff01
-            -9223372036854775808 | 80808080808080808001 | ffffffffffffffffff01
-            """)
+                    NUMBER               | UNSIGNED             | SIGNED
+                    0                    | 00                   | 00
+                    1                    | 01                   | 02
+                    -1                   | ffffffffffffffffff01 | 01
+                    127                  | 7f                   | fe01
+                    128                  | 8001                 | 8002
+                    9223372036854775807  | ffffffffffffffff7f   | feffffffffffffffff01
+                    -9223372036854775808 | 80808080808080808001 | ffffffffffffffffff01
+                    """)
     void numbersHaveTheirBytes(long number, String unsigned, String signed) {
         Bytes plain = new ByteWriter(0).writeVarint(number).toBytes();
         Bytes zigzag = new ByteWriter(0).writeSigned(number).toBytes();

@@ -133,21 +133,21 @@ class CommandCodecTest {
             useHeadersInDisplayName = true,
             delimiter = '|',
             textBlock =
-                    """
-            WHAT                                     | HEX
-            another format                           | 020400
-            another kind                             | 010500
-            lease id 0                               | 01020004
-            a range alone                            | 0101010161000000000000000000000000
-            an operation that is none                | 010105
-            a key of 2^62 bytes                      | 010102808080808080808040
-            2^31 comparisons                         | 0101048080808008
-            more operations than bytes               | 0101040005020161
-            a sort order that is none                | 010104000101016100000000030000000000000000
-            a flag that is none                      | 0101020161000008
-            a number over 64 bits                    | 0104ffffffffffffffffff02
-            a byte too many                          | 01040200
-            """)
+"""
+WHAT                                     | HEX
+another format                           | 020400
+another kind                             | 010500
+lease id 0                               | 01020004
+a range alone                            | 0101010161000000000000000000000000
+an operation that is none                | 010105
+a key of 2^62 bytes                      | 010102808080808080808040
+2^31 comparisons                         | 0101048080808008
+more operations than bytes               | 0101040005020161
+a sort order that is none                | 010104000101016100000000030000000000000000
+a flag that is none                      | 0101020161000008
+a number over 64 bits                    | 0104ffffffffffffffffff02
+a byte too many                          | 01040200
+""")
     void nonsenseIsRefused(String what, String hex) {
         assertThrows(
                 IllegalArgumentException.class,

@@ -30,17 +30,17 @@ class CompactionTest {
             nullValues = "-",
             textBlock =
                     """
-            FIRST | THEN | VERDICT
-            -     | -1   | COMPACTED
-            -     | 0    | COMPACTED
-            -     | 1    | -
-            -     | 4    | -
-            -     | 5    | FUTURE_REVISION
-            3     | 3    | COMPACTED
-            3     | 2    | COMPACTED
-            3     | 4    | -
-            3     | 0    | COMPACTED
-            """)
+                    FIRST | THEN | VERDICT
+                    -     | -1   | COMPACTED
+                    -     | 0    | COMPACTED
+                    -     | 1    | -
+                    -     | 4    | -
+                    -     | 5    | FUTURE_REVISION
+                    3     | 3    | COMPACTED
+                    3     | 2    | COMPACTED
+                    3     | 4    | -
+                    3     | 0    | COMPACTED
+                    """)
     void onlyRevisionsInBetweenCanBeCompacted(Long first, long then, KvError verdict) {
         change(3);
         if (first != null) {

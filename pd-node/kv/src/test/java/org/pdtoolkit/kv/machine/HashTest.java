@@ -124,18 +124,18 @@ class HashTest {
             nullValues = "-",
             textBlock =
                     """
-            REVISION             | REFUSED
-            0                    | -
-            7                    | -
-            9                    | -
-            10                   | -
-            11                   | FUTURE_REVISION
-            9223372036854775807  | FUTURE_REVISION
-            6                    | COMPACTED
-            1                    | COMPACTED
-            -1                   | COMPACTED
-            -9223372036854775808 | COMPACTED
-            """)
+                    REVISION             | REFUSED
+                    0                    | -
+                    7                    | -
+                    9                    | -
+                    10                   | -
+                    11                   | FUTURE_REVISION
+                    9223372036854775807  | FUTURE_REVISION
+                    6                    | COMPACTED
+                    1                    | COMPACTED
+                    -1                   | COMPACTED
+                    -9223372036854775808 | COMPACTED
+                    """)
     void revisionsBetweenTheCompactedAndTheNewestHaveOne(long revision, KvError refused) {
         for (int i = 0; i < 9; i++) {
             machine.put("k", "v" + i);

@@ -108,14 +108,13 @@ class InstallTest {
         KvMachine kv = new KvMachine(store);
         CompletableFuture<Bytes> read = new CompletableFuture<>();
         store.reader =
-                new Thread(
-                        () -> {
-                            try {
-                                read.complete(kv.range(Op.Range.of(utf8("k"))).first().value());
-                            } catch (RuntimeException e) {
-                                read.completeExceptionally(e);
-                            }
-                        });
+                new Thread(() -> {
+                    try {
+                        read.complete(kv.range(Op.Range.of(utf8("k"))).first().value());
+                    } catch (RuntimeException e) {
+                        read.completeExceptionally(e);
+                    }
+                });
         store.reader.start();
         PausingStore.await(store.reading);
         Machine leader = leader();

@@ -30,14 +30,14 @@ class LeaseTest {
             delimiter = '|',
             textBlock =
                     """
-            ASKED      | GRANTED
-            -5         | 2
-            0          | 2
-            1          | 2
-            2          | 2
-            3          | 3
-            9000000000 | 9000000000
-            """)
+                    ASKED      | GRANTED
+                    -5         | 2
+                    0          | 2
+                    1          | 2
+                    2          | 2
+                    3          | 3
+                    9000000000 | 9000000000
+                    """)
     void aShortTimeIsRaisedToTheMinimum(long asked, long granted) {
         assertEquals(leased(7, granted, 1), machine.apply(new Command.LeaseGrant(7, asked)));
         assertEquals(granted, machine.kv.leases().ttl(7));

@@ -51,15 +51,14 @@ final class Machine {
     static void deliverAtOnce(KvMachine machine) {
         AtomicBoolean delivering = new AtomicBoolean();
         machine.watches()
-                .onWork(
-                        () -> {
-                            if (delivering.compareAndSet(false, true)) {
-                                while (machine.watches().work()) {
-                                    // Run until no work remains.
-                                }
-                                delivering.set(false);
-                            }
-                        });
+                .onWork(() -> {
+                    if (delivering.compareAndSet(false, true)) {
+                        while (machine.watches().work()) {
+                            // Run until no work remains.
+                        }
+                        delivering.set(false);
+                    }
+                });
     }
 
     AppliedState nextIndex() {

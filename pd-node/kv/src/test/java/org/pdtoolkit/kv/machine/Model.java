@@ -253,14 +253,12 @@ final class Model {
                 inside.stream()
                         .filter(pair -> range.minMod() == 0 || pair.modRevision() >= range.minMod())
                         .filter(pair -> range.maxMod() == 0 || pair.modRevision() <= range.maxMod())
-                        .filter(
-                                pair ->
-                                        range.minCreate() == 0
-                                                || pair.createRevision() >= range.minCreate())
-                        .filter(
-                                pair ->
-                                        range.maxCreate() == 0
-                                                || pair.createRevision() <= range.maxCreate())
+                        .filter(pair ->
+                                range.minCreate() == 0
+                                        || pair.createRevision() >= range.minCreate())
+                        .filter(pair ->
+                                range.maxCreate() == 0
+                                        || pair.createRevision() <= range.maxCreate())
                         .sorted(descend ? order.reversed() : order)
                         .map(pair -> range.keysOnly() ? stripped(range, pair) : pair)
                         .toList();

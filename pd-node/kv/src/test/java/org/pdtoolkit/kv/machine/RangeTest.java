@@ -46,26 +46,26 @@ class RangeTest {
             delimiter = '|',
             textBlock =
                     """
-            TARGET  | ORDER   | LIMIT | KEYS  | MORE
-            KEY     | NONE    | 0     | abcde | false
-            KEY     | NONE    | -1    | abcde | false
-            KEY     | NONE    | 2     | ab    | true
-            KEY     | NONE    | 5     | abcde | false
-            KEY     | ASCEND  | 3     | abc   | true
-            KEY     | DESCEND | 3     | edc   | true
-            # equal elements keep key order, descending too
-            VERSION | ASCEND  | 0     | cdeab | false
-            VERSION | DESCEND | 0     | abcde | false
-            VERSION | NONE    | 0     | cdeab | false
-            CREATE  | ASCEND  | 0     | cabde | false
-            CREATE  | DESCEND | 1     | e     | true
-            MOD     | ASCEND  | 0     | cadbe | false
-            MOD     | NONE    | 2     | ca    | true
-            MOD     | DESCEND | 0     | ebdac | false
-            VALUE   | NONE    | 0     | baecd | false
-            VALUE   | DESCEND | 0     | dcaeb | false
-            VALUE   | ASCEND  | 4     | baec  | true
-            """)
+                    TARGET  | ORDER   | LIMIT | KEYS  | MORE
+                    KEY     | NONE    | 0     | abcde | false
+                    KEY     | NONE    | -1    | abcde | false
+                    KEY     | NONE    | 2     | ab    | true
+                    KEY     | NONE    | 5     | abcde | false
+                    KEY     | ASCEND  | 3     | abc   | true
+                    KEY     | DESCEND | 3     | edc   | true
+                    # equal elements keep key order, descending too
+                    VERSION | ASCEND  | 0     | cdeab | false
+                    VERSION | DESCEND | 0     | abcde | false
+                    VERSION | NONE    | 0     | cdeab | false
+                    CREATE  | ASCEND  | 0     | cabde | false
+                    CREATE  | DESCEND | 1     | e     | true
+                    MOD     | ASCEND  | 0     | cadbe | false
+                    MOD     | NONE    | 2     | ca    | true
+                    MOD     | DESCEND | 0     | ebdac | false
+                    VALUE   | NONE    | 0     | baecd | false
+                    VALUE   | DESCEND | 0     | dcaeb | false
+                    VALUE   | ASCEND  | 4     | baec  | true
+                    """)
     void sortsAndCuts(
             Op.SortTarget target, Op.SortOrder order, long limit, String keys, boolean more) {
         for (boolean keysOnly : new boolean[] {false, true}) {
@@ -87,18 +87,18 @@ class RangeTest {
             delimiter = '|',
             textBlock =
                     """
-            MIN_MOD | MAX_MOD | MIN_CREATE | MAX_CREATE | LIMIT | KEYS | MORE
-            6       | 0       | 0          | 0          | 0     | bde  | false
-            0       | 5       | 0          | 0          | 0     | ac   | false
-            5       | 7       | 0          | 0          | 0     | abd  | false
-            0       | 0       | 4          | 0          | 0     | bde  | false
-            0       | 0       | 0          | 3          | 0     | ac   | false
-            0       | 0       | 3          | 4          | 1     | a    | true
-            7       | 0       | 0          | 4          | 0     | b    | false
-            # more does not count what the filter took
-            6       | 0       | 0          | 0          | 3     | bde  | false
-            100     | 0       | 0          | 0          | 3     | ''   | false
-            """)
+                    MIN_MOD | MAX_MOD | MIN_CREATE | MAX_CREATE | LIMIT | KEYS | MORE
+                    6       | 0       | 0          | 0          | 0     | bde  | false
+                    0       | 5       | 0          | 0          | 0     | ac   | false
+                    5       | 7       | 0          | 0          | 0     | abd  | false
+                    0       | 0       | 4          | 0          | 0     | bde  | false
+                    0       | 0       | 0          | 3          | 0     | ac   | false
+                    0       | 0       | 3          | 4          | 1     | a    | true
+                    7       | 0       | 0          | 4          | 0     | b    | false
+                    # more does not count what the filter took
+                    6       | 0       | 0          | 0          | 3     | bde  | false
+                    100     | 0       | 0          | 0          | 3     | ''   | false
+                    """)
     void filtersButCountsWithoutFilters(
             long minMod,
             long maxMod,
@@ -144,7 +144,7 @@ class RangeTest {
         machine.write(Op.Put.of(high, Bytes.EMPTY));
         machine.write(Op.Put.of(utf8("a\0"), Bytes.EMPTY));
         List<KeyValue> pairs = machine.range(Op.Range.of(all())).pairs();
-        assertEquals(high, pairs.get(pairs.size() - 1).key());
+        assertEquals(high, pairs.getLast().key());
         assertEquals(utf8("a\0"), pairs.get(1).key());
     }
 
@@ -200,15 +200,15 @@ class RangeTest {
             delimiter = '|',
             textBlock =
                     """
-            REVISION | PAIRS
-            0        | a=1 b=0 c=4 d=5 e=1
-            -5       | a=1 b=0 c=4 d=5 e=1
-            1        | ''
-            2        | c=4
-            4        | a=3 b=2 c=4
-            5        | a=1 b=2 c=4
-            8        | a=1 b=0 c=4 d=5 e=1
-            """)
+                    REVISION | PAIRS
+                    0        | a=1 b=0 c=4 d=5 e=1
+                    -5       | a=1 b=0 c=4 d=5 e=1
+                    1        | ''
+                    2        | c=4
+                    4        | a=3 b=2 c=4
+                    5        | a=1 b=2 c=4
+                    8        | a=1 b=0 c=4 d=5 e=1
+                    """)
     void anyKeptRevisionCanBeRead(long revision, String pairs) {
         OpResult.Range answer = machine.range(at(all(), revision));
         assertEquals(

@@ -56,21 +56,21 @@ class TxnTest {
             delimiter = '|',
             textBlock =
                     """
-            KEY | TARGET  | NUMBER | EQUAL | GREATER | LESS  | NOT_EQUAL
-            a   | VERSION | 1      | false | true    | false | true
-            a   | VERSION | 2      | true  | false   | false | false
-            a   | VERSION | 3      | false | false   | true  | true
-            a   | CREATE  | 2      | true  | false   | false | false
-            a   | MOD     | 3      | true  | false   | false | false
-            a   | MOD     | -1     | false | true    | false | true
-            a   | LEASE   | 7      | true  | false   | false | false
-            b   | LEASE   | 0      | true  | false   | false | false
-            # a missing key counts as 0 …
-            z   | VERSION | 0      | true  | false   | false | false
-            z   | CREATE  | 0      | true  | false   | false | false
-            z   | MOD     | 1      | false | false   | true  | true
-            z   | LEASE   | -1     | false | true    | false | true
-            """)
+                    KEY | TARGET  | NUMBER | EQUAL | GREATER | LESS  | NOT_EQUAL
+                    a   | VERSION | 1      | false | true    | false | true
+                    a   | VERSION | 2      | true  | false   | false | false
+                    a   | VERSION | 3      | false | false   | true  | true
+                    a   | CREATE  | 2      | true  | false   | false | false
+                    a   | MOD     | 3      | true  | false   | false | false
+                    a   | MOD     | -1     | false | true    | false | true
+                    a   | LEASE   | 7      | true  | false   | false | false
+                    b   | LEASE   | 0      | true  | false   | false | false
+                    # a missing key counts as 0 …
+                    z   | VERSION | 0      | true  | false   | false | false
+                    z   | CREATE  | 0      | true  | false   | false | false
+                    z   | MOD     | 1      | false | false   | true  | true
+                    z   | LEASE   | -1     | false | true    | false | true
+                    """)
     void numbersCompare(
             String key,
             Target target,
@@ -93,15 +93,15 @@ class TxnTest {
             delimiter = '|',
             textBlock =
                     """
-            KEY | VALUE | EQUAL | GREATER | LESS  | NOT_EQUAL
-            a   | m     | false | true    | false | true
-            a   | n     | true  | false   | false | false
-            a   | na    | false | false   | true  | true
-            a   | ''    | false | true    | false | true
-            # … and has no value that could compare in any way
-            z   | ''    | false | false   | false | false
-            z   | v     | false | false   | false | false
-            """)
+                    KEY | VALUE | EQUAL | GREATER | LESS  | NOT_EQUAL
+                    a   | m     | false | true    | false | true
+                    a   | n     | true  | false   | false | false
+                    a   | na    | false | false   | true  | true
+                    a   | ''    | false | true    | false | true
+                    # … and has no value that could compare in any way
+                    z   | ''    | false | false   | false | false
+                    z   | v     | false | false   | false | false
+                    """)
     void valuesCompare(
             String key,
             String value,
@@ -123,18 +123,18 @@ class TxnTest {
             delimiter = '|',
             textBlock =
                     """
-            FROM | END | TARGET  | RELATION  | NUMBER | HOLDS
-            a    | c   | VERSION | GREATER   | 0      | true
-            a    | c   | VERSION | EQUAL     | 2      | false
-            a    | c   | CREATE  | LESS      | 5      | true
-            a    | b   | MOD     | EQUAL     | 3      | true
-            # an empty range is like a missing key
-            x    | z   | VERSION | EQUAL     | 0      | true
-            x    | z   | VERSION | GREATER   | 0      | false
-            c    | a   | CREATE  | EQUAL     | 0      | true
-            x    | z   | VALUE   | NOT_EQUAL | 0      | false
-            a    | c   | VALUE   | NOT_EQUAL | 0      | true
-            """)
+                    FROM | END | TARGET  | RELATION  | NUMBER | HOLDS
+                    a    | c   | VERSION | GREATER   | 0      | true
+                    a    | c   | VERSION | EQUAL     | 2      | false
+                    a    | c   | CREATE  | LESS      | 5      | true
+                    a    | b   | MOD     | EQUAL     | 3      | true
+                    # an empty range is like a missing key
+                    x    | z   | VERSION | EQUAL     | 0      | true
+                    x    | z   | VERSION | GREATER   | 0      | false
+                    c    | a   | CREATE  | EQUAL     | 0      | true
+                    x    | z   | VALUE   | NOT_EQUAL | 0      | false
+                    a    | c   | VALUE   | NOT_EQUAL | 0      | true
+                    """)
     void overARangeAComparisonMustHoldForEveryKey(
             String from, String end, Target target, Relation relation, long number, boolean holds) {
         assertEquals(
@@ -231,15 +231,15 @@ class TxnTest {
             nullValues = "-",
             textBlock =
                     """
-            REVISION | VERDICT
-            0        | -
-            2        | COMPACTED
-            3        | -
-            4        | -
-            5        | FUTURE_REVISION
-            # unlike in a range of its own
-            -1       | COMPACTED
-            """)
+                    REVISION | VERDICT
+                    0        | -
+                    2        | COMPACTED
+                    3        | -
+                    4        | -
+                    5        | FUTURE_REVISION
+                    # unlike in a range of its own
+                    -1       | COMPACTED
+                    """)
     void rangesNeedAReadableRevision(long revision, KvError verdict) {
         machine.compact(3);
         machine.sweep();

@@ -260,7 +260,7 @@ class WatchDeliveryTest {
                 seen.add(event);
             }
             // A batch of events must end with a complete revision.
-            requireSeen(checked, events.get(events.size() - 1).pair().modRevision());
+            requireSeen(checked, events.getLast().pair().modRevision());
         }
 
         @Override
@@ -289,14 +289,13 @@ class WatchDeliveryTest {
             List<KeyValue> expected = new ArrayList<>();
             run.changes
                     .subMap(Math.max(0, from), true, Math.max(from, revision), true)
-                    .forEach(
-                            (at, made) -> {
-                                for (Change change : made) {
-                                    if (at <= revision && wants(change.pair())) {
-                                        expected.add(change.pair());
-                                    }
-                                }
-                            });
+                    .forEach((at, made) -> {
+                        for (Change change : made) {
+                            if (at <= revision && wants(change.pair())) {
+                                expected.add(change.pair());
+                            }
+                        }
+                    });
             List<KeyValue> found =
                     seen.subList(checked, seen.size()).stream().map(Event::pair).toList();
             if (cancelled || compacted != 0) {

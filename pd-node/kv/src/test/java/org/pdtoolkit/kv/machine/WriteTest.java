@@ -91,14 +91,14 @@ class WriteTest {
             delimiter = '|',
             textBlock =
                     """
-            VALUE | LEASE | IGNORE_VALUE | IGNORE_LEASE | NEW_VALUE | NEW_LEASE
-            new   | 0     | false        | false        | new       | 0
-            new   | 8     | false        | false        | new       | 8
-            ''    | 0     | true         | false        | old       | 0
-            ''    | 8     | true         | false        | old       | 8
-            new   | 0     | false        | true         | new       | 7
-            ''    | 0     | true         | true         | old       | 7
-            """)
+                    VALUE | LEASE | IGNORE_VALUE | IGNORE_LEASE | NEW_VALUE | NEW_LEASE
+                    new   | 0     | false        | false        | new       | 0
+                    new   | 8     | false        | false        | new       | 8
+                    ''    | 0     | true         | false        | old       | 0
+                    ''    | 8     | true         | false        | old       | 8
+                    new   | 0     | false        | true         | new       | 7
+                    ''    | 0     | true         | true         | old       | 7
+                    """)
     void ignoredFieldsKeepTheirOldContent(
             String value,
             long lease,

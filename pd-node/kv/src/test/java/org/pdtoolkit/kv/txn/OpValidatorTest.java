@@ -54,15 +54,15 @@ class OpValidatorTest {
             nullValues = "-",
             textBlock =
                     """
-            KEY | VALUE | LEASE | IGNORE_VALUE | IGNORE_LEASE | VERDICT
-            k   | v     | 7     | false        | false        | -
-            k   | ''    | 0     | true         | true         | -
-            k   | v     | 0     | false        | true         | -
-            k   | v     | 0     | true         | false        | VALUE_PROVIDED
-            k   | ''    | 7     | false        | true         | LEASE_PROVIDED
-            k   | v     | 7     | true         | true         | VALUE_PROVIDED
-            ''  | v     | 7     | true         | true         | KEY_EMPTY
-            """)
+                    KEY | VALUE | LEASE | IGNORE_VALUE | IGNORE_LEASE | VERDICT
+                    k   | v     | 7     | false        | false        | -
+                    k   | ''    | 0     | true         | true         | -
+                    k   | v     | 0     | false        | true         | -
+                    k   | v     | 0     | true         | false        | VALUE_PROVIDED
+                    k   | ''    | 7     | false        | true         | LEASE_PROVIDED
+                    k   | v     | 7     | true         | true         | VALUE_PROVIDED
+                    ''  | v     | 7     | true         | true         | KEY_EMPTY
+                    """)
     void aPutIsChecked(
             String key,
             String value,
@@ -95,12 +95,12 @@ class OpValidatorTest {
             nullValues = "-",
             textBlock =
                     """
-            COMPARES | SUCCESS | FAILURE | VERDICT
-            128      | 128     | 128     | -
-            129      | 0       | 0       | TOO_MANY_OPS
-            0        | 129     | 0       | TOO_MANY_OPS
-            0        | 0       | 129     | TOO_MANY_OPS
-            """)
+                    COMPARES | SUCCESS | FAILURE | VERDICT
+                    128      | 128     | 128     | -
+                    129      | 0       | 0       | TOO_MANY_OPS
+                    0        | 129     | 0       | TOO_MANY_OPS
+                    0        | 0       | 129     | TOO_MANY_OPS
+                    """)
     void eachListOfATransactionIsBounded(int compares, int success, int failure, KvError verdict) {
         Bytes key = Bytes.utf8("k");
         Op.Txn txn =
@@ -143,37 +143,37 @@ class OpValidatorTest {
             delimiter = '|',
             textBlock =
                     """
-            BRANCH                    | OK
-            a b                       | true
-            a a                       | false
-            -a -a                     | true
-            -a..c -b..d               | true
-            a -a                      | false
-            -a a                      | false
-            b -a..c                   | false
-            c -a..c                   | true
-            b -a..*                   | false
-            a -b..*                   | true
-            a -c..a                   | true
-            a ( a / )                 | false
-            ( a / ) a                 | false
-            ( / a ) a                 | false
-            ( a / a )                 | true
-            ( a / b ) ( c / d )       | true
-            ( a / b ) ( b / c )       | false
-            a ( -a / )                | false
-            ( / -a ) a                | false
-            -a ( a / )                | false
-            -a ( / a )                | false
-            -a ( / ( b / ( a / ) ) )  | false
-            ( a -a / )                | false
-            ( a / -a )                | true
-            ( -a / ) ( a / )          | false
-            # as in etcd, where an inner put meets the deletes before it only
-            ( a / ) ( -a / )          | true
-            ( ( a / ) / ( a / ) ) b   | true
-            ( ( a / ) / ( b / ) ) b   | false
-            """)
+                    BRANCH                    | OK
+                    a b                       | true
+                    a a                       | false
+                    -a -a                     | true
+                    -a..c -b..d               | true
+                    a -a                      | false
+                    -a a                      | false
+                    b -a..c                   | false
+                    c -a..c                   | true
+                    b -a..*                   | false
+                    a -b..*                   | true
+                    a -c..a                   | true
+                    a ( a / )                 | false
+                    ( a / ) a                 | false
+                    ( / a ) a                 | false
+                    ( a / a )                 | true
+                    ( a / b ) ( c / d )       | true
+                    ( a / b ) ( b / c )       | false
+                    a ( -a / )                | false
+                    ( / -a ) a                | false
+                    -a ( a / )                | false
+                    -a ( / a )                | false
+                    -a ( / ( b / ( a / ) ) )  | false
+                    ( a -a / )                | false
+                    ( a / -a )                | true
+                    ( -a / ) ( a / )          | false
+                    # as in etcd, where an inner put meets the deletes before it only
+                    ( a / ) ( -a / )          | true
+                    ( ( a / ) / ( a / ) ) b   | true
+                    ( ( a / ) / ( b / ) ) b   | false
+                    """)
     void noKeyIsWrittenTwiceInABranch(String branch, boolean ok) {
         List<String> words = new ArrayList<>(List.of(branch.split(" +")));
         Op[] ops = parse(words).toArray(new Op[0]);

@@ -152,7 +152,7 @@ public final class RaftLog implements RaftStorage {
         }
         store.append(stored(), records);
         if (!entries.isEmpty()) {
-            Entry newest = entries.get(entries.size() - 1);
+            Entry newest = entries.getLast();
             last = new Position(newest.term(), newest.index());
         }
         return true;

@@ -170,17 +170,16 @@ public final class ApplyLoop implements Worker {
     /** Completes {@code deleted} when this member has deleted all compacted revisions. */
     void awaitCompaction(CompletableFuture<Void> deleted) {
         boolean queued =
-                queue.offer(
-                        () -> {
-                            compactStep();
-                            if (machine.compactionDue() && !deleted.isDone()) {
-                                // More revisions remain. Queue the next deletion step at the tail,
-                                // so that writes can run between the steps.
-                                awaitCompaction(deleted);
-                            } else {
-                                deleted.complete(null);
-                            }
-                        });
+                queue.offer(() -> {
+                    compactStep();
+                    if (machine.compactionDue() && !deleted.isDone()) {
+                        // More revisions remain. Queue the next deletion step at the tail,
+                        // so that writes can run between the steps.
+                        awaitCompaction(deleted);
+                    } else {
+                        deleted.complete(null);
+                    }
+                });
         if (!queued) {
             deleted.completeExceptionally(new KvException(KvError.TOO_MANY_REQUESTS));
         }
@@ -201,13 +200,12 @@ public final class ApplyLoop implements Worker {
     /** Registers the future to complete when the request's entry is applied. */
     void await(long request, CompletableFuture<Outcome> future) {
         pending.put(request, future);
-        future.whenComplete(
-                (outcome, failure) -> {
-                    pending.remove(request);
-                    if (failure != null) {
-                        failed.increment();
-                    }
-                });
+        future.whenComplete((outcome, failure) -> {
+            pending.remove(request);
+            if (failure != null) {
+                failed.increment();
+            }
+        });
     }
 
     /**
@@ -257,13 +255,12 @@ public final class ApplyLoop implements Worker {
     /** Replaces the applied state with a received snapshot, after all tasks queued so far. */
     CompletableFuture<Void> install(Snapshot snapshot) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        execute(
-                () -> {
-                    installing = true;
-                    installNow(snapshot);
-                    installing = false;
-                    done.complete(null);
-                });
+        execute(() -> {
+            installing = true;
+            installNow(snapshot);
+            installing = false;
+            done.complete(null);
+        });
         return done;
     }
 
@@ -561,18 +558,17 @@ public final class ApplyLoop implements Worker {
 
     private void reclaimSlice(CompletableFuture<Void> done) {
         boolean queued =
-                queue.offer(
-                        () -> {
-                            try {
-                                if (store.reclaim(RECLAIM_SLICE_BYTES)) {
-                                    reclaimSlice(done);
-                                } else {
-                                    compactor.defragment(done);
-                                }
-                            } catch (StorageException.Full e) {
-                                done.completeExceptionally(e);
-                            }
-                        });
+                queue.offer(() -> {
+                    try {
+                        if (store.reclaim(RECLAIM_SLICE_BYTES)) {
+                            reclaimSlice(done);
+                        } else {
+                            compactor.defragment(done);
+                        }
+                    } catch (StorageException.Full e) {
+                        done.completeExceptionally(e);
+                    }
+                });
         if (!queued || !running) {
             KvError reason = running ? KvError.TOO_MANY_REQUESTS : KvError.STOPPED;
             done.completeExceptionally(new KvException(reason));

@@ -499,7 +499,7 @@ public final class ConsensusLoop implements Worker {
         if (!ready.committedEntries().isEmpty()) {
             handOver(ready.committedEntries());
             List<Entry> committed = ready.committedEntries();
-            if (committed.get(committed.size() - 1).term() == raft.term()) {
+            if (committed.getLast().term() == raft.term()) {
                 openFence();
             }
         }

@@ -96,11 +96,10 @@ final class ElectionTimer {
     private boolean isQuorumConnected() {
         List<Long> voters = raft.status().confState().voters();
         return voters.stream()
-                        .filter(
-                                id ->
-                                        id == raft.id()
-                                                || id == raft.leader()
-                                                || transport.connectedMillis(id) >= 0)
+                        .filter(id ->
+                                id == raft.id()
+                                        || id == raft.leader()
+                                        || transport.connectedMillis(id) >= 0)
                         .count()
                 > voters.size() / 2;
     }

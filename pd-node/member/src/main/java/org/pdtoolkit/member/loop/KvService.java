@@ -203,11 +203,10 @@ public final class KvService implements EtcdKv {
 
     @Override
     public CompletableFuture<Lease> leaseKeepAlive(long id) {
-        return asLeader(
-                () -> {
-                    requireAccess(access -> access.requireLeaseWrite(id));
-                    return new Lease(id, apply.renewLease(id), machine.revision());
-                });
+        return asLeader(() -> {
+            requireAccess(access -> access.requireLeaseWrite(id));
+            return new Lease(id, apply.renewLease(id), machine.revision());
+        });
     }
 
     /**
@@ -218,19 +217,18 @@ public final class KvService implements EtcdKv {
         CompletableFuture<T> answer = new CompletableFuture<>();
         watchDeadline(answer);
         boolean queued =
-                apply.offer(
-                        () -> {
-                            // A leader that has lost its quorum must not keep leases alive.
-                            if (!state.fence().holdsAt(context.now())) {
-                                answer.completeExceptionally(new KvException(KvError.NOT_LEADER));
-                                return;
-                            }
-                            try {
-                                answer.complete(look.get());
-                            } catch (KvException e) {
-                                answer.completeExceptionally(e);
-                            }
-                        });
+                apply.offer(() -> {
+                    // A leader that has lost its quorum must not keep leases alive.
+                    if (!state.fence().holdsAt(context.now())) {
+                        answer.completeExceptionally(new KvException(KvError.NOT_LEADER));
+                        return;
+                    }
+                    try {
+                        answer.complete(look.get());
+                    } catch (KvException e) {
+                        answer.completeExceptionally(e);
+                    }
+                });
         if (!queued) {
             answer.completeExceptionally(new KvException(KvError.TOO_MANY_REQUESTS));
         }
@@ -299,28 +297,25 @@ public final class KvService implements EtcdKv {
 
     @Override
     public CompletableFuture<LeaseStatus> leaseTimeToLive(long id, boolean withKeys) {
-        return asLeader(
-                () -> {
-                    requireAccess(
-                            access -> {
-                                if (withKeys) {
-                                    access.requireLeaseRead(id);
-                                } else {
-                                    access.requireUser();
-                                }
-                            });
-                    return apply.leaseStatus(id, withKeys);
-                });
+        return asLeader(() -> {
+            requireAccess(access -> {
+                if (withKeys) {
+                    access.requireLeaseRead(id);
+                } else {
+                    access.requireUser();
+                }
+            });
+            return apply.leaseStatus(id, withKeys);
+        });
     }
 
     @Override
     public List<Long> leases() {
         List<Long> ids = machine.leases().ids();
-        requireAccess(
-                access -> {
-                    access.requireUser();
-                    ids.forEach(access::requireLeaseRead);
-                });
+        requireAccess(access -> {
+            access.requireUser();
+            ids.forEach(access::requireLeaseRead);
+        });
         return ids;
     }
 
@@ -343,12 +338,10 @@ public final class KvService implements EtcdKv {
         }
         // The alarm may already be cleared in an entry that this member has not applied.
         return barrier()
-                .thenCompose(
-                        current ->
-                                machine.refusesAsCorrupt(command)
-                                        ? CompletableFuture.failedFuture(
-                                                new KvException(KvError.CORRUPT))
-                                        : propose(Envelope.Kind.KV, command.encode(), onlyTerm));
+                .thenCompose(current ->
+                        machine.refusesAsCorrupt(command)
+                                ? CompletableFuture.failedFuture(new KvException(KvError.CORRUPT))
+                                : propose(Envelope.Kind.KV, command.encode(), onlyTerm));
     }
 
     /** Proposes an entry of the given kind. */

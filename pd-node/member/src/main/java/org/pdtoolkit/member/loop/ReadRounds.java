@@ -89,10 +89,8 @@ final class ReadRounds {
                 .failedReads()
                 .add(
                         round.waiting().stream()
-                                .filter(
-                                        read ->
-                                                read.isCompletedExceptionally()
-                                                        && !read.isCancelled())
+                                .filter(read ->
+                                        read.isCompletedExceptionally() && !read.isCancelled())
                                 .count());
     }
 

@@ -52,14 +52,13 @@ final class NameLookup implements AutoCloseable {
             return promise.setSuccess(List.of(literal));
         }
         lookUp(host)
-                .whenComplete(
-                        (found, failure) -> {
-                            if (failure == null) {
-                                promise.trySuccess(found);
-                            } else {
-                                promise.tryFailure(failure);
-                            }
-                        });
+                .whenComplete((found, failure) -> {
+                    if (failure == null) {
+                        promise.trySuccess(found);
+                    } else {
+                        promise.tryFailure(failure);
+                    }
+                });
         List<InetAddress> before = known.get(host);
         if (before != null) {
             loop.schedule(() -> promise.trySuccess(before), PATIENCE_MILLIS, TimeUnit.MILLISECONDS);

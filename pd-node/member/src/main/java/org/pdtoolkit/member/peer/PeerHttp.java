@@ -116,10 +116,8 @@ final class PeerHttp {
                 return;
             }
             handler.promote(learner)
-                    .whenComplete(
-                            (members, failure) ->
-                                    context.executor()
-                                            .execute(() -> promoted(context, members, failure)));
+                    .whenComplete((members, failure) ->
+                            context.executor().execute(() -> promoted(context, members, failure)));
         }
 
         private void promoted(

@@ -252,12 +252,11 @@ final class PeerLink {
 
     void close() {
         closed = true;
-        loop.execute(
-                () -> {
-                    if (dialling != null) {
-                        dialling.close();
-                    }
-                });
+        loop.execute(() -> {
+            if (dialling != null) {
+                dialling.close();
+            }
+        });
     }
 
     private void dial() {
@@ -267,19 +266,18 @@ final class PeerLink {
         URI url = urls.get(Math.floorMod(attempt++, urls.size()));
         MemberUrl place = MemberUrl.of(url.toString());
         Future<List<InetAddress>> lookup = names.resolve(place.host(), loop);
-        lookup.addListener(
-                done -> {
-                    if (done.isSuccess()) {
-                        untried.addAll(lookup.getNow());
-                        if (untried.remove(readyAddress)) {
-                            untried.addFirst(readyAddress);
-                        }
-                        dialNextAddress(url);
-                    } else {
-                        logUnreachable(url, done.cause().getMessage());
-                        onClosed(url);
-                    }
-                });
+        lookup.addListener(done -> {
+            if (done.isSuccess()) {
+                untried.addAll(lookup.getNow());
+                if (untried.remove(readyAddress)) {
+                    untried.addFirst(readyAddress);
+                }
+                dialNextAddress(url);
+            } else {
+                logUnreachable(url, done.cause().getMessage());
+                onClosed(url);
+            }
+        });
     }
 
     private void dialNextAddress(URI url) {

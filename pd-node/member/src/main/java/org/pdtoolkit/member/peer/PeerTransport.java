@@ -260,20 +260,19 @@ public final class PeerTransport implements PeerNetwork {
                 traffic.close(known.getKey());
             }
         }
-        members.forEach(
-                (id, urls) -> {
-                    if (id == self.memberId() || urls.isEmpty()) {
-                        return;
-                    }
-                    Peer known = peers.get(id);
-                    if (known == null) {
-                        peers.put(id, open(id, urls));
-                    } else if (!known.urls().equals(urls)) {
-                        known.control().update(urls);
-                        known.bulk().update(urls);
-                        peers.put(id, new Peer(urls, known.control(), known.bulk()));
-                    }
-                });
+        members.forEach((id, urls) -> {
+            if (id == self.memberId() || urls.isEmpty()) {
+                return;
+            }
+            Peer known = peers.get(id);
+            if (known == null) {
+                peers.put(id, open(id, urls));
+            } else if (!known.urls().equals(urls)) {
+                known.control().update(urls);
+                known.bulk().update(urls);
+                peers.put(id, new Peer(urls, known.control(), known.bulk()));
+            }
+        });
         // Have each incoming connection check whether its peer was removed, and notify the peer if
         // so.
         callers.forEach(
@@ -413,11 +412,10 @@ public final class PeerTransport implements PeerNetwork {
             listener.close().awaitUninterruptibly(STOP_SECONDS, TimeUnit.SECONDS);
         }
         peers.values()
-                .forEach(
-                        peer -> {
-                            peer.control().close();
-                            peer.bulk().close();
-                        });
+                .forEach(peer -> {
+                    peer.control().close();
+                    peer.bulk().close();
+                });
         names.close();
         requests.shutdownNow();
         ExecutorService snapshotSenders = snapshots.close();

@@ -43,20 +43,19 @@ final class SnapshotReceiver extends SimpleChannelInboundHandler<PeerFrame> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, PeerFrame frame) {
         context.channel().config().setAutoRead(false);
-        executor.execute(
-                () -> {
-                    try {
-                        if (!ended) {
-                            take(context, frame);
-                        }
-                        context.channel().config().setAutoRead(true);
-                    } catch (IOException | RuntimeException e) {
-                        abandon();
-                        fail(context, e);
-                    } finally {
-                        frame.payload().release();
-                    }
-                });
+        executor.execute(() -> {
+            try {
+                if (!ended) {
+                    take(context, frame);
+                }
+                context.channel().config().setAutoRead(true);
+            } catch (IOException | RuntimeException e) {
+                abandon();
+                fail(context, e);
+            } finally {
+                frame.payload().release();
+            }
+        });
     }
 
     private void take(ChannelHandlerContext context, PeerFrame frame) throws IOException {

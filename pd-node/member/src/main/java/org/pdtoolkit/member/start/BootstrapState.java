@@ -42,14 +42,13 @@ public record BootstrapState(
                 members.stream()
                         .filter(member -> member.name().equals(name))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new NodeStartException(
-                                                "couldn't find local name \""
-                                                        + name
-                                                        + "\" in the initial cluster"
-                                                        + " configuration "
-                                                        + cluster.members()));
+                        .orElseThrow(() ->
+                                new NodeStartException(
+                                        "couldn't find local name \""
+                                                + name
+                                                + "\" in the initial cluster"
+                                                + " configuration "
+                                                + cluster.members()));
         SortedMap<Bytes, Bytes> records = new TreeMap<>();
         members.forEach(m -> records.put(Membership.key(m.id()), MemberCodec.encode(m)));
         long index = members.size();

@@ -27,11 +27,10 @@ public record ClusterIdentity(long clusterId, long memberId) {
     static List<Member> membersOf(InitialCluster cluster) {
         List<Member> members = new ArrayList<>();
         cluster.members()
-                .forEach(
-                        (name, urls) -> {
-                            long id = memberId(urls, cluster.token());
-                            members.add(new Member(id, name, urls, List.of(), false));
-                        });
+                .forEach((name, urls) -> {
+                    long id = memberId(urls, cluster.token());
+                    members.add(new Member(id, name, urls, List.of(), false));
+                });
         members.sort(Comparator.comparing(Member::id, Long::compareUnsigned));
         return members;
     }

@@ -60,10 +60,9 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
         log.metadata()
                 .map(ClusterIdentity::decode)
                 .filter(stored -> !stored.equals(decision.identity()))
-                .ifPresent(
-                        stored -> {
-                            throw foreignData(options, stored);
-                        });
+                .ifPresent(stored -> {
+                    throw foreignData(options, stored);
+                });
         return decision;
     }
 
@@ -73,14 +72,13 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
                 members.stream()
                         .filter(m -> m.name().equals(options.name()))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new NodeStartException(
-                                                "couldn't find local name \""
-                                                        + options.name()
-                                                        + "\" in the initial cluster"
-                                                        + " configuration, which names "
-                                                        + initialCluster.members().keySet()));
+                        .orElseThrow(() ->
+                                new NodeStartException(
+                                        "couldn't find local name \""
+                                                + options.name()
+                                                + "\" in the initial cluster"
+                                                + " configuration, which names "
+                                                + initialCluster.members().keySet()));
         long clusterId = ClusterIdentity.clusterId(members);
         return new StartDecision(Kind.FOUND, new ClusterIdentity(clusterId, self.id()), members);
     }
@@ -93,14 +91,13 @@ public record StartDecision(Kind kind, ClusterIdentity identity, List<Member> me
     private static ClusterIdentity storedIdentity(NodeOptions options, LogStore log) {
         return log.metadata()
                 .map(ClusterIdentity::decode)
-                .orElseThrow(
-                        () ->
-                                new NodeStartException(
-                                        "data dir "
-                                                + options.dataDir()
-                                                + " has a Raft log without a cluster id and"
-                                                + " member id. "
-                                                + RepairState.ADVICE));
+                .orElseThrow(() ->
+                        new NodeStartException(
+                                "data dir "
+                                        + options.dataDir()
+                                        + " has a Raft log without a cluster id and"
+                                        + " member id. "
+                                        + RepairState.ADVICE));
     }
 
     private static NodeStartException foreignData(NodeOptions options, ClusterIdentity stored) {

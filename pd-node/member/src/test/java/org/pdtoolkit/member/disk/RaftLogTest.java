@@ -87,16 +87,16 @@ class RaftLogTest {
             delimiter = '|',
             textBlock =
                     """
-            INDEX | TERM | ERROR
-            0     |      | COMPACTED
-            2     |      | COMPACTED
-            # the base is known by its term only
-            3     | 1    |
-            6     | 1    |
-            7     | 2    |
-            9     | 2    |
-            10    |      | UNAVAILABLE
-            """)
+                    INDEX | TERM | ERROR
+                    0     |      | COMPACTED
+                    2     |      | COMPACTED
+                    # the base is known by its term only
+                    3     | 1    |
+                    6     | 1    |
+                    7     | 2    |
+                    9     | 2    |
+                    10    |      | UNAVAILABLE
+                    """)
     void knowsTheTermOfWhatItHolds(long index, Long term, Kind error) {
         RaftLog log = filled();
         assertEquals(4, log.firstIndex());
@@ -118,14 +118,14 @@ class RaftLogTest {
             delimiter = '|',
             textBlock =
                     """
-            FROM | UNTIL | ERROR
-            3    | 5     | COMPACTED
-            1    | 20    | COMPACTED
-            4    | 11    | UNAVAILABLE
-            9    | 20    | UNAVAILABLE
-            4    | 10    |
-            9    | 10    |
-            """)
+                    FROM | UNTIL | ERROR
+                    3    | 5     | COMPACTED
+                    1    | 20    | COMPACTED
+                    4    | 11    | UNAVAILABLE
+                    9    | 20    | UNAVAILABLE
+                    4    | 10    |
+                    9    | 10    |
+                    """)
     void readsWhatItHolds(long from, long until, Kind error) {
         RaftLog log = filled();
         if (error != null) {

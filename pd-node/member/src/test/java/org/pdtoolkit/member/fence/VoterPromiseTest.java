@@ -34,17 +34,17 @@ class VoterPromiseTest {
             delimiter = '|',
             textBlock =
                     """
-            TYPE      | AGE  | ADMITTED
-            VOTE      | 0    | false
-            VOTE      | 999  | false
-            VOTE      | 1000 | true
-            PRE_VOTE  | 999  | false
-            PRE_VOTE  | 1000 | true
-            # everything else passes at any time
-            HEARTBEAT | 0    | true
-            APP_RESP  | 0    | true
-            VOTE_RESP | 0    | true
-            """)
+                    TYPE      | AGE  | ADMITTED
+                    VOTE      | 0    | false
+                    VOTE      | 999  | false
+                    VOTE      | 1000 | true
+                    PRE_VOTE  | 999  | false
+                    PRE_VOTE  | 1000 | true
+                    # everything else passes at any time
+                    HEARTBEAT | 0    | true
+                    APP_RESP  | 0    | true
+                    VOTE_RESP | 0    | true
+                    """)
     void withholdsVoteRequestsForOneTimeout(MessageType type, long age, boolean admitted) {
         VoterPromise promise = new VoterPromise(TIMEOUT, TICKS);
         promise.renew(50);
@@ -99,15 +99,15 @@ class VoterPromiseTest {
             delimiter = '|',
             textBlock =
                     """
-            TYPE      | LEADER | TERM | COUNTS
-            HEARTBEAT | 2      | 7    | true
-            APP       | 2      | 7    | true
-            SNAP      | 2      | 7    | true
-            # an old leader, or nobody, or an answer
-            HEARTBEAT | 3      | 7    | false
-            HEARTBEAT | 2      | 8    | false
-            APP_RESP  | 2      | 7    | false
-            """)
+                    TYPE      | LEADER | TERM | COUNTS
+                    HEARTBEAT | 2      | 7    | true
+                    APP       | 2      | 7    | true
+                    SNAP      | 2      | 7    | true
+                    # an old leader, or nobody, or an answer
+                    HEARTBEAT | 3      | 7    | false
+                    HEARTBEAT | 2      | 8    | false
+                    APP_RESP  | 2      | 7    | false
+                    """)
     void onlyTheCurrentLeaderRenewsIt(MessageType type, long leader, long term, boolean counts) {
         assertEquals(counts, VoterPromise.fromLeader(message(type), leader, term));
     }

@@ -68,7 +68,7 @@ class FenceHeartbeatsTest {
     private Message heartbeatAt(long nanos) {
         now = nanos;
         fence.send();
-        return sent.get(sent.size() - 1);
+        return sent.getLast();
     }
 
     private void acknowledge(Message heartbeat, long from, long term) {

@@ -85,13 +85,12 @@ class HistoryProposalTest {
                     .append(
                             new HardState(4, 0, 0),
                             log.entries(1, 5, Long.MAX_VALUE).stream()
-                                    .map(
-                                            entry ->
-                                                    new LogRecord(
-                                                            entry.term(),
-                                                            entry.index(),
-                                                            0,
-                                                            Bytes.wrap(entry.data())))
+                                    .map(entry ->
+                                            new LogRecord(
+                                                    entry.term(),
+                                                    entry.index(),
+                                                    0,
+                                                    Bytes.wrap(entry.data())))
                                     .toList());
             HistoryReader restarted = new HistoryReader(view, 1, 1);
             restarted.follow(storage.log(), 0, 0);

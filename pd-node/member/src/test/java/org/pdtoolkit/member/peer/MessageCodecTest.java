@@ -138,14 +138,14 @@ class MessageCodecTest {
             delimiter = '|',
             textBlock =
                     """
-            WHAT          | OFFSET | VALUE
-            context       | 0      | 2147483647
-            context       | 0      | -1
-            context       | 0      | 9
-            entries       | 4      | 2147483647
-            entries       | 4      | -1
-            entries       | 4      | 1
-            """)
+                    WHAT          | OFFSET | VALUE
+                    context       | 0      | 2147483647
+                    context       | 0      | -1
+                    context       | 0      | 9
+                    entries       | 4      | 2147483647
+                    entries       | 4      | -1
+                    entries       | 4      | 1
+                    """)
     void absurdCountsAreRefusedWithoutAllocation(String what, int offset, int value) {
         byte[] bytes = encode(Message.builder(MessageType.APP).to(1).from(2).build());
         Unpooled.wrappedBuffer(bytes).setInt(FIXED_BYTES + offset, value);

@@ -75,12 +75,12 @@ class PeerPortTest {
             delimiter = '|',
             textBlock =
                     """
-            CLUSTER | FROM | TO | REFUSAL
-            1       | 2    | 1  | WRONG_CLUSTER
-            0       | 2    | 3  | WRONG_MEMBER
-            0       | 4    | 1  | REMOVED
-            0       | 2    | 1  |
-            """)
+                    CLUSTER | FROM | TO | REFUSAL
+                    1       | 2    | 1  | WRONG_CLUSTER
+                    0       | 2    | 3  | WRONG_MEMBER
+                    0       | 4    | 1  | REMOVED
+                    0       | 2    | 1  |
+                    """)
     void refusesStrangersAndSaysWhy(long cluster, long from, long to, Refusal refusal)
             throws Exception {
         peer.stamp = HistoryStamp.of(Lineage.upgraded(TestPeer.CLUSTER, 9), 9);
@@ -218,14 +218,14 @@ class PeerPortTest {
             delimiter = '|',
             textBlock =
                     """
-            LENGTH      | TYPE
-            167772161   | 3
-            2147483647  | 3
-            -1          | 3
-            -2147483648 | 3
-            0           | 8
-            0           | 255
-            """)
+                    LENGTH      | TYPE
+                    167772161   | 3
+                    2147483647  | 3
+                    -1          | 3
+                    -2147483648 | 3
+                    0           | 8
+                    0           | 255
+                    """)
     void anInvalidHeaderClosesTheConnectionBeforeItsPayload(int length, int type) throws Exception {
         try (RawPeer caller = call()) {
             caller.hello(Stream.CONTROL, 2, 1).queue(RawPeer.header(length, type, 0)).flush();
@@ -278,20 +278,20 @@ class PeerPortTest {
             delimiter = '|',
             textBlock =
                     """
-            TYPE            | FROM | TO | DELIVERED
-            HEARTBEAT       | 2    | 1  | true
-            HEARTBEAT       | 3    | 1  | false
-            VOTE            | 3    | 1  | false
-            VOTE_RESP       | 3    | 1  | false
-            APP             | 3    | 1  | false
-            HEARTBEAT       | 2    | 3  | false
-            # forwarded ones keep their first sender
-            READ_INDEX      | 3    | 1  | true
-            PROP            | 3    | 1  | true
-            TRANSFER_LEADER | 3    | 1  | true
-            READ_INDEX      | 4    | 1  | false
-            PROP            | 3    | 2  | false
-            """)
+                    TYPE            | FROM | TO | DELIVERED
+                    HEARTBEAT       | 2    | 1  | true
+                    HEARTBEAT       | 3    | 1  | false
+                    VOTE            | 3    | 1  | false
+                    VOTE_RESP       | 3    | 1  | false
+                    APP             | 3    | 1  | false
+                    HEARTBEAT       | 2    | 3  | false
+                    # forwarded ones keep their first sender
+                    READ_INDEX      | 3    | 1  | true
+                    PROP            | 3    | 1  | true
+                    TRANSFER_LEADER | 3    | 1  | true
+                    READ_INDEX      | 4    | 1  | false
+                    PROP            | 3    | 2  | false
+                    """)
     void theSenderAndReceiverOfAMessageAreValidated(
             MessageType type, long from, long to, boolean delivered) throws Exception {
         Message message = Message.builder(type).from(from).to(to).term(3).build();
@@ -413,7 +413,7 @@ class PeerPortTest {
             for (int i = 0; i < 1_000; i++) {
                 callers.add(call());
             }
-            RawPeer last = callers.get(callers.size() - 1);
+            RawPeer last = callers.getLast();
             last.hello(Stream.CONTROL, 2, 1).flush().expect(Type.WELCOME);
             try (RawPeer tooMany = call()) {
                 tooMany.expectClosed();

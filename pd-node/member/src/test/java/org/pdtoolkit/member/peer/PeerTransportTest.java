@@ -436,13 +436,12 @@ class PeerTransportTest {
             one.content =
                     () ->
                             Stream.of(1, 2)
-                                    .map(
-                                            i -> {
-                                                if (i == 2) {
-                                                    throw new IllegalStateException("damaged");
-                                                }
-                                                return new byte[300_000];
-                                            })
+                                    .map(i -> {
+                                        if (i == 2) {
+                                            throw new IllegalStateException("damaged");
+                                        }
+                                        return new byte[300_000];
+                                    })
                                     .iterator();
             one.connect(two);
             two.connect(one);

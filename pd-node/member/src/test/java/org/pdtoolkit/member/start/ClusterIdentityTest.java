@@ -25,16 +25,16 @@ class ClusterIdentityTest {
             delimiter = '|',
             textBlock =
                     """
-            URLS                                        | TOKEN          | ID
-            http://localhost:2380                       | etcd-cluster   | 8e9e05c52164694d
-            http://127.0.0.1:12380                      | etcd-cluster-1 | 8211f1d0f64f3269
-            http://127.0.0.1:22380                      | etcd-cluster-1 | 91bc3c398fb3c146
-            http://127.0.0.1:32380                      | etcd-cluster-1 | fd422379fda50e48
-            # several URLs are sorted first
-            http://10.0.0.1:2381 http://10.0.0.1:2380   | tok            | 6a7f44eed714194f
-            http://127.0.0.1:2380                       | etcd-cluster   | b71f75320dc06a6c
-            http://localhost:2380                       | ''             | 37807cb0bf7500f6
-            """)
+                    URLS                                        | TOKEN          | ID
+                    http://localhost:2380                       | etcd-cluster   | 8e9e05c52164694d
+                    http://127.0.0.1:12380                      | etcd-cluster-1 | 8211f1d0f64f3269
+                    http://127.0.0.1:22380                      | etcd-cluster-1 | 91bc3c398fb3c146
+                    http://127.0.0.1:32380                      | etcd-cluster-1 | fd422379fda50e48
+                    # several URLs are sorted first
+                    http://10.0.0.1:2381 http://10.0.0.1:2380   | tok            | 6a7f44eed714194f
+                    http://127.0.0.1:2380                       | etcd-cluster   | b71f75320dc06a6c
+                    http://localhost:2380                       | ''             | 37807cb0bf7500f6
+                    """)
     void derivesTheIdOfAMember(String urls, String token, String id) {
         List<String> list = Arrays.asList(urls.split(" "));
         assertEquals(id, Long.toHexString(ClusterIdentity.memberId(list, token)));

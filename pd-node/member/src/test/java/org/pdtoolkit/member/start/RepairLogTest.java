@@ -46,14 +46,14 @@ class RepairLogTest {
             delimiter = '|',
             textBlock =
                     """
-            INDEX | TERM | TERM AFTER | VOTE AFTER
-            # beyond the log, in a term the hard state knows and in a later one
-            10    | 2    | 2          | 9
-            10    | 5    | 5          | 0
-            # within the log, where it holds entries that another leader replaced
-            3     | 2    | 2          | 9
-            2     | 5    | 5          | 0
-            """)
+                    INDEX | TERM | TERM AFTER | VOTE AFTER
+                    # beyond the log, in a term the hard state knows and in a later one
+                    10    | 2    | 2          | 9
+                    10    | 5    | 5          | 0
+                    # within the log, where it holds entries that another leader replaced
+                    3     | 2    | 2          | 9
+                    2     | 5    | 5          | 0
+                    """)
     void aLogThatTheSnapshotOvertookIsReset(long index, long term, long termAfter, long vote) {
         StartDecision.repairLog(log, applied(index, term));
         assertEquals(index + 1, log.firstIndex());

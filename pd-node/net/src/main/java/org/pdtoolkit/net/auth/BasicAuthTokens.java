@@ -67,12 +67,11 @@ public final class BasicAuthTokens implements TokenService {
         }
         return passwords
                 .verify(login.password(), hash)
-                .thenAccept(
-                        right -> {
-                            if (right) {
-                                verified.put(login.user(), digest);
-                            }
-                        });
+                .thenAccept(right -> {
+                    if (right) {
+                        verified.put(login.user(), digest);
+                    }
+                });
     }
 
     /** Throws AUTH_FAILED for Basic credentials that are wrong or have not been verified. */

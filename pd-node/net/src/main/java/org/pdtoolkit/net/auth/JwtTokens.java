@@ -96,10 +96,8 @@ public final class JwtTokens implements TokenService {
         PublicKey verifying =
                 publicKey
                         .map(file -> PemFile.read(file).publicKey())
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "auth-token: pub-key is missing"));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException("auth-token: pub-key is missing"));
         JwtParser parser = parser(algorithm).verifyWith(verifying).build();
         if (privateKey.isEmpty()) {
             return new JwtTokens(parser, null, ttl);

@@ -29,14 +29,13 @@ public final class UnaryResponses {
             refuse.accept(e);
             return;
         }
-        result.whenComplete(
-                (response, failure) -> {
-                    if (failure == null) {
-                        reply(client, response);
-                    } else {
-                        refuse.accept(KvException.unwrapped(failure));
-                    }
-                });
+        result.whenComplete((response, failure) -> {
+            if (failure == null) {
+                reply(client, response);
+            } else {
+                refuse.accept(KvException.unwrapped(failure));
+            }
+        });
     }
 
     /** Sends the response and completes the call. */

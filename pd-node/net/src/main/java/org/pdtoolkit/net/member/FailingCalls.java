@@ -122,10 +122,9 @@ public final class FailingCalls {
     private void forgetEnded() {
         long now = nanos.getAsLong();
         byMember.values()
-                .removeIf(
-                        series ->
-                                now - series.lastNanos > FORGET_AFTER_NANOS
-                                        || isDown.test(series.member.memberId()));
+                .removeIf(series ->
+                        now - series.lastNanos > FORGET_AFTER_NANOS
+                                || isDown.test(series.member.memberId()));
     }
 
     /** Returns the members for which the warning was logged, and to which calls still fail. */

@@ -56,14 +56,13 @@ final class LinkRace {
                 CompletableFuture.completedFuture(attempts.get(index))
                         .thenCompose(next -> next.start().get());
         CompletableFuture<?> unused =
-                attempt.whenComplete(
-                        (link, failure) -> {
-                            if (failure != null) {
-                                onFailure(index, Status.fromThrowable(failure));
-                            } else if (!result.complete(link)) {
-                                link.channel().shutdownNow();
-                            }
-                        });
+                attempt.whenComplete((link, failure) -> {
+                    if (failure != null) {
+                        onFailure(index, Status.fromThrowable(failure));
+                    } else if (!result.complete(link)) {
+                        link.channel().shutdownNow();
+                    }
+                });
         if (!attempt.isDone() && index + 1 < attempts.size()) {
             CompletableFuture.delayedExecutor(STAGGER_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
                     .execute(() -> start(index + 1));

@@ -73,23 +73,20 @@ public final class MemberConnection implements AutoCloseable {
     /** Returns a link on which the member has responded a moment ago. */
     CompletableFuture<Link> confirmedLink(Destination destination) {
         return link(destination)
-                .thenCompose(
-                        link -> {
-                            if (link.wasConfirmedWithin(CONFIRMATION_AGE)) {
-                                return CompletableFuture.completedFuture(link);
-                            }
-                            return dialer.ping(link)
-                                    .thenApply(
-                                            response -> {
-                                                link.confirm();
-                                                return link;
-                                            })
-                                    .exceptionallyCompose(
-                                            failure -> {
-                                                link.channel().shutdown();
-                                                return link(destination);
-                                            });
-                        });
+                .thenCompose(link -> {
+                    if (link.wasConfirmedWithin(CONFIRMATION_AGE)) {
+                        return CompletableFuture.completedFuture(link);
+                    }
+                    return dialer.ping(link)
+                            .thenApply(response -> {
+                                link.confirm();
+                                return link;
+                            })
+                            .exceptionallyCompose(failure -> {
+                                link.channel().shutdown();
+                                return link(destination);
+                            });
+                });
     }
 
     private boolean isUsable(Link link, Destination destination) {
@@ -123,22 +120,17 @@ public final class MemberConnection implements AutoCloseable {
                         ? Runnable::run
                         : CompletableFuture.delayedExecutor(
                                 delayNanos, TimeUnit.NANOSECONDS, Runnable::run);
-        start.execute(
-                () -> {
-                    CompletableFuture<?> unused =
-                            dialer.dial(destination, forwarding)
-                                    .whenComplete(
-                                            (found, failure) -> {
-                                                if (failure == null) {
-                                                    onLink(dial, destination, found);
-                                                } else {
-                                                    onFailure(
-                                                            dial,
-                                                            destination,
-                                                            Status.fromThrowable(failure));
-                                                }
-                                            });
-                });
+        start.execute(() -> {
+            CompletableFuture<?> unused =
+                    dialer.dial(destination, forwarding)
+                            .whenComplete((found, failure) -> {
+                                if (failure == null) {
+                                    onLink(dial, destination, found);
+                                } else {
+                                    onFailure(dial, destination, Status.fromThrowable(failure));
+                                }
+                            });
+        });
         return dial;
     }
 

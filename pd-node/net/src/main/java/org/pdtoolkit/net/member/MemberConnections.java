@@ -91,47 +91,41 @@ public final class MemberConnections implements AutoCloseable {
         CompletableFuture<?> unused =
                 connection(destination)
                         .confirmedLink(destination)
-                        .exceptionally(
-                                failure -> {
-                                    throw new CompletionException(
-                                            new ConnectException(
-                                                    LinkRace.reason(
-                                                            Status.fromThrowable(failure))));
-                                })
-                        .thenCompose(
-                                link -> {
-                                    if (result.isDone()) {
-                                        return result;
-                                    }
-                                    CompletableFuture<HttpResponse<T>> exchange =
-                                            dialer.http()
-                                                    .sendTo(
-                                                            link.address(),
-                                                            link.url() + target,
-                                                            request,
-                                                            body);
-                                    CompletableFuture<?> unusedStage =
-                                            result.whenComplete(
-                                                    (response, failure) -> {
-                                                        if (failure != null) {
-                                                            exchange.cancel(true);
-                                                        }
-                                                    });
-                                    return exchange.whenComplete(
-                                            (response, failure) -> {
-                                                if (failure != null && wasNotSent(failure)) {
-                                                    link.channel().shutdown();
-                                                }
-                                            });
-                                })
-                        .whenComplete(
-                                (response, failure) -> {
-                                    if (failure == null) {
-                                        result.complete(response);
-                                    } else {
-                                        result.completeExceptionally(failure);
-                                    }
-                                });
+                        .exceptionally(failure -> {
+                            throw new CompletionException(
+                                    new ConnectException(
+                                            LinkRace.reason(Status.fromThrowable(failure))));
+                        })
+                        .thenCompose(link -> {
+                            if (result.isDone()) {
+                                return result;
+                            }
+                            CompletableFuture<HttpResponse<T>> exchange =
+                                    dialer.http()
+                                            .sendTo(
+                                                    link.address(),
+                                                    link.url() + target,
+                                                    request,
+                                                    body);
+                            CompletableFuture<?> unusedStage =
+                                    result.whenComplete((response, failure) -> {
+                                        if (failure != null) {
+                                            exchange.cancel(true);
+                                        }
+                                    });
+                            return exchange.whenComplete((response, failure) -> {
+                                if (failure != null && wasNotSent(failure)) {
+                                    link.channel().shutdown();
+                                }
+                            });
+                        })
+                        .whenComplete((response, failure) -> {
+                            if (failure == null) {
+                                result.complete(response);
+                            } else {
+                                result.completeExceptionally(failure);
+                            }
+                        });
         return result;
     }
 

@@ -171,29 +171,26 @@ public final class MemberDialer {
             String url, Destination destination, boolean forwarding) {
         return CompletableFuture.completedFuture(url)
                 .thenCompose(valid -> Outbound.resolve(MemberUrl.of(url).host()))
-                .thenCompose(
-                        addresses ->
-                                LinkRace.run(
-                                        addresses.stream()
-                                                .map(
-                                                        address ->
-                                                                new LinkRace.Attempt(
-                                                                        () ->
-                                                                                open(
-                                                                                        url,
-                                                                                        address,
-                                                                                        destination,
-                                                                                        forwarding),
-                                                                        false))
-                                                .toList()))
-                .exceptionally(
-                        failure -> {
-                            Status status = Status.fromThrowable(KvException.unwrapped(failure));
-                            throw Status.UNAVAILABLE
-                                    .withDescription(url + ": " + LinkRace.reason(status))
-                                    .withCause(status.getCause())
-                                    .asRuntimeException();
-                        });
+                .thenCompose(addresses ->
+                        LinkRace.run(
+                                addresses.stream()
+                                        .map(address ->
+                                                new LinkRace.Attempt(
+                                                        () ->
+                                                                open(
+                                                                        url,
+                                                                        address,
+                                                                        destination,
+                                                                        forwarding),
+                                                        false))
+                                        .toList()))
+                .exceptionally(failure -> {
+                    Status status = Status.fromThrowable(KvException.unwrapped(failure));
+                    throw Status.UNAVAILABLE
+                            .withDescription(url + ": " + LinkRace.reason(status))
+                            .withCause(status.getCause())
+                            .asRuntimeException();
+                });
     }
 
     private CompletableFuture<Link> open(
@@ -217,12 +214,11 @@ public final class MemberDialer {
                         ? builder.sslContext(grpcTls()).build()
                         : builder.usePlaintext().build();
         return probe.verify(channel, destination, Deadline.after(PROBE_SECONDS, TimeUnit.SECONDS))
-                .whenComplete(
-                        (verified, failure) -> {
-                            if (failure != null) {
-                                channel.shutdownNow();
-                            }
-                        })
+                .whenComplete((verified, failure) -> {
+                    if (failure != null) {
+                        channel.shutdownNow();
+                    }
+                })
                 .thenApply(verified -> new Link(url, address, channel));
     }
 

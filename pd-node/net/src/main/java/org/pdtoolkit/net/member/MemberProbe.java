@@ -116,22 +116,21 @@ public final class MemberProbe {
      */
     CompletableFuture<Void> verify(Channel channel, Destination wanted, Deadline deadline) {
         return ping(channel, deadline)
-                .thenCompose(
-                        identity -> {
-                            if (identity.equals(ITSELF)) {
-                                throw mismatch("leads back to this process");
-                            }
-                            Matcher ids = IDS.matcher(identity);
-                            if (ids.matches()) {
-                                require(
-                                        wanted,
-                                        Long.parseUnsignedLong(ids.group(1), 16),
-                                        Long.parseUnsignedLong(ids.group(2), 16));
-                            } else if (wanted.clusterId() != 0) {
-                                return verifyByMemberList(channel, wanted, deadline);
-                            }
-                            return CompletableFuture.completedFuture(null);
-                        });
+                .thenCompose(identity -> {
+                    if (identity.equals(ITSELF)) {
+                        throw mismatch("leads back to this process");
+                    }
+                    Matcher ids = IDS.matcher(identity);
+                    if (ids.matches()) {
+                        require(
+                                wanted,
+                                Long.parseUnsignedLong(ids.group(1), 16),
+                                Long.parseUnsignedLong(ids.group(2), 16));
+                    } else if (wanted.clusterId() != 0) {
+                        return verifyByMemberList(channel, wanted, deadline);
+                    }
+                    return CompletableFuture.completedFuture(null);
+                });
     }
 
     /**
@@ -146,21 +145,17 @@ public final class MemberProbe {
                         ClusterGrpc.getMemberListMethod(),
                         MemberListRequest.newBuilder().setLinearizable(true).build(),
                         Deadline.after(timeoutNanos, TimeUnit.NANOSECONDS))
-                .handle(
-                        (response, failure) ->
-                                failure == null && response.message().isPresent()
-                                        ? Optional.of(
-                                                Objects.toString(
-                                                        response.headers().get(HISTORY), ""))
-                                        : Optional.empty());
+                .handle((response, failure) ->
+                        failure == null && response.message().isPresent()
+                                ? Optional.of(Objects.toString(response.headers().get(HISTORY), ""))
+                                : Optional.empty());
     }
 
     /** Makes one round trip, and returns the identity that the server reports, or "". */
     CompletableFuture<String> ping(Channel channel, Deadline deadline) {
         return call(channel, HEALTH_CHECK, new byte[0], deadline)
-                .thenApply(
-                        response ->
-                                Objects.requireNonNullElse(response.headers().get(IDENTITY), ""));
+                .thenApply(response ->
+                        Objects.requireNonNullElse(response.headers().get(IDENTITY), ""));
     }
 
     private CompletableFuture<Void> verifyByMemberList(
@@ -170,16 +165,14 @@ public final class MemberProbe {
                         ClusterGrpc.getMemberListMethod(),
                         MemberListRequest.getDefaultInstance(),
                         deadline)
-                .thenAccept(
-                        response ->
-                                response.message()
-                                        .map(MemberListResponse::getHeader)
-                                        .ifPresent(
-                                                header ->
-                                                        require(
-                                                                wanted,
-                                                                header.getClusterId(),
-                                                                header.getMemberId())));
+                .thenAccept(response ->
+                        response.message()
+                                .map(MemberListResponse::getHeader)
+                                .ifPresent(header ->
+                                        require(
+                                                wanted,
+                                                header.getClusterId(),
+                                                header.getMemberId())));
     }
 
     /** A proxy reports the member id 0, and may stand in front of any member of its cluster. */

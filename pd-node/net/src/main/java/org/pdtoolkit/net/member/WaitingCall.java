@@ -31,17 +31,14 @@ final class WaitingCall<Q, A> extends DelayedClientCall<Q, A> {
         WaitingCall<Q, A> call = new WaitingCall<>(options);
         Context context = Context.current();
         CompletableFuture<?> unused =
-                channel.whenComplete(
-                        (open, failure) ->
-                                context.run(
-                                        () ->
-                                                call.sendAs(
-                                                        failure == null
-                                                                ? open.newCall(method, options)
-                                                                : new FailedCall<>(
-                                                                        Status.fromThrowable(
-                                                                                failure),
-                                                                        options.getExecutor()))));
+                channel.whenComplete((open, failure) ->
+                        context.run(() ->
+                                call.sendAs(
+                                        failure == null
+                                                ? open.newCall(method, options)
+                                                : new FailedCall<>(
+                                                        Status.fromThrowable(failure),
+                                                        options.getExecutor()))));
         return call;
     }
 

@@ -67,11 +67,8 @@ public final class HealthChecks {
     public CompletionStage<Optional<String>> failureOf(Check check) {
         return switch (check) {
             case DATA_CORRUPTION ->
-                    unlessDamaged(
-                            () ->
-                                    done(
-                                            alarms.get().contains(CORRUPT),
-                                            "alarm activated: " + CORRUPT));
+                    unlessDamaged(() ->
+                            done(alarms.get().contains(CORRUPT), "alarm activated: " + CORRUPT));
             case SERIALIZABLE_READ -> read(PROBE.asSerializable());
             case LINEARIZABLE_READ ->
                     consensus.rival().map(why -> done(true, why)).orElseGet(() -> read(PROBE));
@@ -103,25 +100,23 @@ public final class HealthChecks {
      * leader.
      */
     public CompletionStage<Optional<String>> quorumFailure() {
-        return unlessDamaged(
-                () ->
-                        consensus.leaderId() == 0 || consensus.memberState().isOutOfService()
-                                ? done(true, "RAFT NO LEADER")
-                                : rangeFailure(PROBE));
+        return unlessDamaged(() ->
+                consensus.leaderId() == 0 || consensus.memberState().isOutOfService()
+                        ? done(true, "RAFT NO LEADER")
+                        : rangeFailure(PROBE));
     }
 
     private CompletionStage<Optional<String>> unlessDamaged(
             Supplier<CompletionStage<Optional<String>>> check) {
         return consensus
                 .storageDamage()
-                .map(
-                        cause ->
-                                done(
-                                        true,
-                                        "STORAGE DAMAGED: "
-                                                + cause
-                                                + ". "
-                                                + Consensus.STORAGE_DAMAGE_ADVICE))
+                .map(cause ->
+                        done(
+                                true,
+                                "STORAGE DAMAGED: "
+                                        + cause
+                                        + ". "
+                                        + Consensus.STORAGE_DAMAGE_ADVICE))
                 .orElseGet(check);
     }
 
@@ -133,9 +128,8 @@ public final class HealthChecks {
         return kv.range(probe)
                 .copy()
                 .orTimeout(READ_SECONDS_MAX, TimeUnit.SECONDS)
-                .handle(
-                        (found, failure) ->
-                                failure == null ? Optional.empty() : Optional.of(text(failure)));
+                .handle((found, failure) ->
+                        failure == null ? Optional.empty() : Optional.of(text(failure)));
     }
 
     private static CompletionStage<Optional<String>> done(boolean failed, String reason) {

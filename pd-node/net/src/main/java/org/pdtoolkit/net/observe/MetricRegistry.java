@@ -61,9 +61,8 @@ public final class MetricRegistry {
     /** Returns all families by name, including those that have no samples yet. */
     public List<Description> describe() {
         List<Description> all = new ArrayList<>();
-        families.forEach(
-                (name, family) ->
-                        all.add(new Description(name, type(name, family.type()), family.help())));
+        families.forEach((name, family) ->
+                all.add(new Description(name, type(name, family.type()), family.help())));
         return all;
     }
 
@@ -169,22 +168,18 @@ public final class MetricRegistry {
     public String scrape() {
         samplers.forEach(Runnable::run);
         StringBuilder out = new StringBuilder(8192);
-        families.forEach(
-                (name, family) -> {
-                    int start = out.length();
-                    out.append("# HELP ").append(name).append(' ').append(family.help());
-                    out.append("\n# TYPE ")
-                            .append(name)
-                            .append(' ')
-                            .append(type(name, family.type()));
-                    out.append('\n');
-                    int head = out.length();
-                    family.lines().scrape(name, out);
-                    if (out.length() == head) {
-                        // Omit a family that has no samples yet.
-                        out.setLength(start);
-                    }
-                });
+        families.forEach((name, family) -> {
+            int start = out.length();
+            out.append("# HELP ").append(name).append(' ').append(family.help());
+            out.append("\n# TYPE ").append(name).append(' ').append(type(name, family.type()));
+            out.append('\n');
+            int head = out.length();
+            family.lines().scrape(name, out);
+            if (out.length() == head) {
+                // Omit a family that has no samples yet.
+                out.setLength(start);
+            }
+        });
         return out.toString();
     }
 

@@ -137,10 +137,9 @@ final class BodyLimiter extends ChannelDuplexHandler {
         Future<?> timeout =
                 ctx.executor()
                         .schedule(() -> drained.complete(null), LINGER_SECONDS, TimeUnit.SECONDS);
-        drained.thenRun(
-                () -> {
-                    timeout.cancel(false);
-                    ctx.close(promise);
-                });
+        drained.thenRun(() -> {
+            timeout.cancel(false);
+            ctx.close(promise);
+        });
     }
 }

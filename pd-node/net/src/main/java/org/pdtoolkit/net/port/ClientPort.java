@@ -194,11 +194,10 @@ public final class ClientPort implements AutoCloseable {
         PortLimits limits = setup.limits();
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(listen.get(0), PortNegotiator.credentials(setup))
-                        .channelFactory(
-                                () ->
-                                        ConnectionBudget.PROCESS.guard(
-                                                new ReflectiveChannelFactory<>(loops.channelType())
-                                                        .newChannel()))
+                        .channelFactory(() ->
+                                ConnectionBudget.PROCESS.guard(
+                                        new ReflectiveChannelFactory<>(loops.channelType())
+                                                .newChannel()))
                         .bossEventLoopGroup(loops.boss())
                         .workerEventLoopGroup(loops.workers())
                         .withOption(ChannelOption.SO_BACKLOG, BACKLOG)

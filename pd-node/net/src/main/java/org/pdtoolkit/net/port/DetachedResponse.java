@@ -17,9 +17,9 @@ import javax.net.ssl.SSLSession;
 /**
  * A response whose body the JDK's client no longer refers to.
  *
- * <p>In Java 17, a pooled connection keeps its first exchange reachable through the timer of its
- * connect timeout. Each connection to the leader could otherwise keep a list of all regions in a
- * follower's heap.
+ * <p>A pooled connection keeps its first exchange reachable through the timer of its connect
+ * timeout. Each connection to the leader could otherwise keep a list of all regions in a follower's
+ * heap.
  */
 record DetachedResponse<T>(HttpResponse<?> head, T body) implements HttpResponse<T> {
     /** Like {@link HttpClient#sendAsync}. Cancelling the future cancels the exchange too. */

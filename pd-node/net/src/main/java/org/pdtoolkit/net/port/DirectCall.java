@@ -175,11 +175,10 @@ final class DirectCall<Q, A> extends ServerCall<Q, A> {
         }
         try {
             context.executor()
-                    .execute(
-                            () -> {
-                                finish();
-                                context.channel().flush();
-                            });
+                    .execute(() -> {
+                        finish();
+                        context.channel().flush();
+                    });
         } catch (RejectedExecutionException portClosed) {
             release();
         }

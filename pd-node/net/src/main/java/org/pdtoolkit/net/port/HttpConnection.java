@@ -224,14 +224,13 @@ final class HttpConnection extends ChannelDuplexHandler {
             respond(ctx, null, failure);
             return;
         }
-        answer.whenComplete(
-                (reply, failure) -> {
-                    if (ctx.executor().inEventLoop()) {
-                        respond(ctx, reply, failure);
-                    } else {
-                        ctx.executor().execute(() -> respond(ctx, reply, failure));
-                    }
-                });
+        answer.whenComplete((reply, failure) -> {
+            if (ctx.executor().inEventLoop()) {
+                respond(ctx, reply, failure);
+            } else {
+                ctx.executor().execute(() -> respond(ctx, reply, failure));
+            }
+        });
         if (requestInProgress && !inputEnded && pipelined.isEmpty()) {
             ctx.read();
         }
@@ -251,21 +250,18 @@ final class HttpConnection extends ChannelDuplexHandler {
         }
         return RequestBudget.PROCESS
                 .admit(size, values)
-                .handle(
-                        (permit, failure) -> {
-                            if (failure == null) {
-                                return CompletableFuture.completedFuture(request)
-                                        .thenCompose(
-                                                admitted ->
-                                                        handler.handle(
-                                                                take(ctx, admitted, clientGone)))
-                                        .whenComplete((reply, failed) -> permit.release());
-                            }
-                            request.release();
-                            return failure.getCause() instanceof RequestRefusedException refused
-                                    ? CompletableFuture.completedFuture(refusal(refused))
-                                    : CompletableFuture.<HttpReply>failedFuture(failure);
-                        })
+                .handle((permit, failure) -> {
+                    if (failure == null) {
+                        return CompletableFuture.completedFuture(request)
+                                .thenCompose(
+                                        admitted -> handler.handle(take(ctx, admitted, clientGone)))
+                                .whenComplete((reply, failed) -> permit.release());
+                    }
+                    request.release();
+                    return failure.getCause() instanceof RequestRefusedException refused
+                            ? CompletableFuture.completedFuture(refusal(refused))
+                            : CompletableFuture.<HttpReply>failedFuture(failure);
+                })
                 .thenCompose(reply -> reply);
     }
 

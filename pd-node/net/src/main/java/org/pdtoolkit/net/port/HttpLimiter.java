@@ -77,11 +77,10 @@ final class HttpLimiter extends ChannelDuplexHandler {
         if (inBody) {
             bodyBytes = Math.min(bodyBytes + data.readableBytes(), RequestBudget.SMALL_BYTES);
         } else {
-            data.forEachByte(
-                    next -> {
-                        headCost += next == '\n' ? LINE_COST : BYTE_COST;
-                        return true;
-                    });
+            data.forEachByte(next -> {
+                headCost += next == '\n' ? LINE_COST : BYTE_COST;
+                return true;
+            });
             headCostMax = Math.max(headCostMax, headCost);
         }
         return requests.resize(headCostMax + bodyBytes);

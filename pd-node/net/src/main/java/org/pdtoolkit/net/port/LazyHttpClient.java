@@ -80,6 +80,11 @@ public final class LazyHttpClient {
         client("");
     }
 
+    /** Cancels the requests in progress and closes the connections, without waiting. */
+    public synchronized void close() {
+        clients.values().forEach(HttpClient::shutdownNow);
+    }
+
     /** Looks up the addresses of a host. */
     interface HostResolver {
         InetAddress[] addresses(String host) throws UnknownHostException;
@@ -226,25 +231,21 @@ public final class LazyHttpClient {
                 result.completeExceptionally(e);
                 return;
             }
-            result.whenComplete(
-                    (response, failure) -> {
-                        if (failure != null) {
-                            attempt.cancel(true);
-                        }
-                    });
-            attempt.whenComplete(
-                    (response, failure) -> {
-                        if (failure == null) {
-                            working.put(uri.getRawAuthority(), address);
-                            result.complete(response);
-                        } else if (nothingWasSent(failure)
-                                && !untried.isEmpty()
-                                && !result.isDone()) {
-                            tryNext();
-                        } else {
-                            result.completeExceptionally(failure);
-                        }
-                    });
+            result.whenComplete((response, failure) -> {
+                if (failure != null) {
+                    attempt.cancel(true);
+                }
+            });
+            attempt.whenComplete((response, failure) -> {
+                if (failure == null) {
+                    working.put(uri.getRawAuthority(), address);
+                    result.complete(response);
+                } else if (nothingWasSent(failure) && !untried.isEmpty() && !result.isDone()) {
+                    tryNext();
+                } else {
+                    result.completeExceptionally(failure);
+                }
+            });
         }
     }
 

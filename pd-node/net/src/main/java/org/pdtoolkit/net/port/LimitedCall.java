@@ -247,20 +247,18 @@ final class LimitedCall<A> extends SimpleForwardingServerCall<Object, A> {
         }
 
         private void unlessRefused(Runnable event) {
-            inOrder(
-                    () -> {
-                        if (!refused) {
-                            event.run();
-                        }
-                    });
+            inOrder(() -> {
+                if (!refused) {
+                    event.run();
+                }
+            });
         }
 
         private void end(Runnable event) {
-            inOrder(
-                    () -> {
-                        hold(null);
-                        event.run();
-                    });
+            inOrder(() -> {
+                hold(null);
+                event.run();
+            });
         }
     }
 }

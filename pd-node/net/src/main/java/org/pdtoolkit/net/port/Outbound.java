@@ -52,17 +52,16 @@ public final class Outbound {
         if (literal != null) {
             return CompletableFuture.completedFuture(List.of(literal));
         }
-        return LOOKUPS.submit(
-                () -> {
-                    try {
-                        return List.of(InetAddress.getAllByName(host));
-                    } catch (UnknownHostException e) {
-                        throw Status.UNAVAILABLE
-                                .withDescription("unknown host " + host)
-                                .withCause(e)
-                                .asRuntimeException();
-                    }
-                });
+        return LOOKUPS.submit(() -> {
+            try {
+                return List.of(InetAddress.getAllByName(host));
+            } catch (UnknownHostException e) {
+                throw Status.UNAVAILABLE
+                        .withDescription("unknown host " + host)
+                        .withCause(e)
+                        .asRuntimeException();
+            }
+        });
     }
 
     // Use the deprecated nameResolverFactory method, because no other method sets a resolver for a
@@ -126,10 +125,8 @@ public final class Outbound {
                                 ? StatusOr.fromStatus(Status.fromThrowable(failure))
                                 : StatusOr.fromValue(
                                         addresses.stream()
-                                                .map(
-                                                        address ->
-                                                                new InetSocketAddress(
-                                                                        address, url.port()))
+                                                .map(address ->
+                                                        new InetSocketAddress(address, url.port()))
                                                 .map(EquivalentAddressGroup::new)
                                                 .toList());
                 listener.onResult(ResolutionResult.newBuilder().setAddressesOrError(found).build());

@@ -164,13 +164,12 @@ final class RequestBudget {
         }
         return permit.granted
                 .orTimeout(waitMax.toMillis(), TimeUnit.MILLISECONDS)
-                .handle(
-                        (granted, timeout) -> {
-                            if (timeout != null && withdraw(permit)) {
-                                throw RequestRefusedException.busy();
-                            }
-                            return permit;
-                        });
+                .handle((granted, timeout) -> {
+                    if (timeout != null && withdraw(permit)) {
+                        throw RequestRefusedException.busy();
+                    }
+                    return permit;
+                });
     }
 
     /** Removes a permit from the waiting set. Returns false if it was granted in the meantime. */

@@ -49,34 +49,30 @@ final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
 
     @Override
     public void onSubscribe(Flow.Subscription made) {
-        onLoop(
-                () -> {
-                    subscription = made;
-                    if (cancelled) {
-                        made.cancel();
-                    } else {
-                        requestNextChunk();
-                    }
-                });
+        onLoop(() -> {
+            subscription = made;
+            if (cancelled) {
+                made.cancel();
+            } else {
+                requestNextChunk();
+            }
+        });
     }
 
     @Override
     public void onNext(List<ByteBuffer> piece) {
-        onLoop(
-                () -> {
-                    asked = false;
-                    if (cancelled) {
-                        return;
-                    }
-                    unflushed++;
-                    deadlines.writeStarted();
-                    ctx.writeAndFlush(
-                                    framing.apply(
-                                            Unpooled.wrappedBuffer(
-                                                    piece.toArray(ByteBuffer[]::new))))
-                            .addListener(written -> onFlushed());
-                    requestNextChunk();
-                });
+        onLoop(() -> {
+            asked = false;
+            if (cancelled) {
+                return;
+            }
+            unflushed++;
+            deadlines.writeStarted();
+            ctx.writeAndFlush(
+                            framing.apply(Unpooled.wrappedBuffer(piece.toArray(ByteBuffer[]::new))))
+                    .addListener(written -> onFlushed());
+            requestNextChunk();
+        });
     }
 
     private void onFlushed() {
@@ -97,23 +93,21 @@ final class StreamedBody implements Flow.Subscriber<List<ByteBuffer>> {
 
     @Override
     public void onError(Throwable failure) {
-        onLoop(
-                () -> {
-                    cancelled = true;
-                    ctx.close();
-                });
+        onLoop(() -> {
+            cancelled = true;
+            ctx.close();
+        });
     }
 
     @Override
     public void onComplete() {
-        onLoop(
-                () -> {
-                    if (!cancelled) {
-                        cancelled = true;
-                        deadlines.writeStarted();
-                        ctx.writeAndFlush(last.get()).addListener(written -> ended.run());
-                    }
-                });
+        onLoop(() -> {
+            if (!cancelled) {
+                cancelled = true;
+                deadlines.writeStarted();
+                ctx.writeAndFlush(last.get()).addListener(written -> ended.run());
+            }
+        });
     }
 
     /** Cancels the subscription and closes the connection after the client has disconnected. */

@@ -118,17 +118,16 @@ final class WebSocketConnection extends ChannelDuplexHandler {
                                 EmptyHttpHeaders.INSTANCE),
                         headers,
                         ctx.newPromise())
-                .addListener(
-                        written -> {
-                            if (written.isSuccess()) {
-                                pipeline.get(WebSocket13FrameDecoder.class)
-                                        .setCumulator(WebSocketConnection::append);
-                                session.subscribe(responses);
-                                readIfReady();
-                            } else {
-                                ctx.close();
-                            }
-                        });
+                .addListener(written -> {
+                    if (written.isSuccess()) {
+                        pipeline.get(WebSocket13FrameDecoder.class)
+                                .setCumulator(WebSocketConnection::append);
+                        session.subscribe(responses);
+                        readIfReady();
+                    } else {
+                        ctx.close();
+                    }
+                });
     }
 
     /** Grows a large frame's buffer by a quarter. Netty's steps of 4 MiB take quadratic time. */
@@ -231,16 +230,14 @@ final class WebSocketConnection extends ChannelDuplexHandler {
         }
         return RequestBudget.PROCESS
                 .admit(bytes.readableBytes(), values)
-                .whenComplete(
-                        (permit, failure) -> {
-                            if (failure != null) {
-                                message.release();
-                            }
-                        })
-                .thenCompose(
-                        permit ->
-                                session.receive(take(message))
-                                        .whenComplete((done, failure) -> permit.release()));
+                .whenComplete((permit, failure) -> {
+                    if (failure != null) {
+                        message.release();
+                    }
+                })
+                .thenCompose(permit ->
+                        session.receive(take(message))
+                                .whenComplete((done, failure) -> permit.release()));
     }
 
     private static byte[] take(Message message) {

@@ -75,9 +75,8 @@ public record AccessRules(Set<String> origins, Set<String> hosts, boolean tls) {
      */
     private Optional<HttpReply> checkOrigin(HttpCall call) {
         return call.field(ORIGIN)
-                .filter(
-                        origin ->
-                                !origins.contains(ALL) && !origins.contains(asBrowsersSend(origin)))
+                .filter(origin ->
+                        !origins.contains(ALL) && !origins.contains(asBrowsersSend(origin)))
                 .map(origin -> refusal(RequestErrors.FOREIGN_ORIGIN, origin));
     }
 

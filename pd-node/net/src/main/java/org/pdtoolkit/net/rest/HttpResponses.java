@@ -51,15 +51,14 @@ public final class HttpResponses {
         return HttpReply.of(
                         status,
                         JSON,
-                        GoJson.indented(
-                                json -> {
-                                    json.writeStartObject();
-                                    json.writeStringField("code", code);
-                                    json.writeStringField("msg", text);
-                                    json.writeFieldName("data");
-                                    data.write(json);
-                                    json.writeEndObject();
-                                }))
+                        GoJson.indented(json -> {
+                            json.writeStartObject();
+                            json.writeStringField("code", code);
+                            json.writeStringField("msg", text);
+                            json.writeFieldName("data");
+                            data.write(json);
+                            json.writeEndObject();
+                        }))
                 .with("TiDB-Error-Code", code);
     }
 

@@ -56,13 +56,12 @@ public final class JsonBody {
     public static Map<String, String> stringMap(HttpCall call) {
         Map<String, String> texts = new LinkedHashMap<>();
         object(value(call), "Go value of type map[string]string")
-                .forEach(
-                        (name, value) -> {
-                            if (value != null && !(value instanceof String)) {
-                                throw typeMismatch(value, "Go value of type string");
-                            }
-                            texts.put(name, value == null ? "" : (String) value);
-                        });
+                .forEach((name, value) -> {
+                    if (value != null && !(value instanceof String)) {
+                        throw typeMismatch(value, "Go value of type string");
+                    }
+                    texts.put(name, value == null ? "" : (String) value);
+                });
         return texts;
     }
 

@@ -49,20 +49,17 @@ public final class ProtoJson {
             return value;
         }
         Map<String, Object> named = new LinkedHashMap<>();
-        fields.forEach(
-                (name, inner) -> {
-                    FieldDescriptor field =
-                            type.getFields().stream()
-                                    .filter(f -> f.getName().equalsIgnoreCase((String) name))
-                                    .findFirst()
-                                    .orElse(null);
-                    if (field != null) {
-                        boolean message = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
-                        named.put(
-                                field.getName(),
-                                known(inner, message ? field.getMessageType() : null));
-                    }
-                });
+        fields.forEach((name, inner) -> {
+            FieldDescriptor field =
+                    type.getFields().stream()
+                            .filter(f -> f.getName().equalsIgnoreCase((String) name))
+                            .findFirst()
+                            .orElse(null);
+            if (field != null) {
+                boolean message = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+                named.put(field.getName(), known(inner, message ? field.getMessageType() : null));
+            }
+        });
         return named;
     }
 

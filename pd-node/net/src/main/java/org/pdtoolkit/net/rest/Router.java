@@ -37,7 +37,7 @@ public final class Router {
 
     private record Route(String method, List<String> segments, HttpEndpoint endpoint) {
         boolean asSent() {
-            return segments.get(segments.size() - 1).startsWith(AS_SENT);
+            return segments.getLast().startsWith(AS_SENT);
         }
 
         String template() {
@@ -204,7 +204,7 @@ public final class Router {
         boolean slash = path.endsWith("/");
         List<String> other = new ArrayList<>(segments);
         if (slash) {
-            other.remove(other.size() - 1);
+            other.removeLast();
         } else {
             other.add("");
         }

@@ -167,10 +167,8 @@ public final class PresentedCertificates {
 
     private synchronized List<Use> current(Map<Key, Use> uses, Instant now) {
         uses.values()
-                .removeIf(
-                        use ->
-                                use.connections() == 0
-                                        && use.lastSeen().plus(RETENTION).isBefore(now));
+                .removeIf(use ->
+                        use.connections() == 0 && use.lastSeen().plus(RETENTION).isBefore(now));
         return List.copyOf(uses.values());
     }
 

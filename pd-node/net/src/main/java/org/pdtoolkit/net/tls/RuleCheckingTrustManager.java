@@ -240,12 +240,8 @@ final class RuleCheckingTrustManager extends X509ExtendedTrustManager {
                 .or(() -> CertificateChecks.signature(chain[0]))
                 .or(() -> CertificateChecks.usage(chain[0], usage))
                 .or(() -> host == null ? Optional.empty() : CertificateChecks.host(chain[0], host))
-                .map(
-                        problem ->
-                                "the certificate of "
-                                        + CertificateChains.subject(chain[0])
-                                        + " "
-                                        + problem)
+                .map(problem ->
+                        "the certificate of " + CertificateChains.subject(chain[0]) + " " + problem)
                 .map(message -> new CertificateException(message, rejection))
                 .orElse(rejection);
     }

@@ -1,12 +1,7 @@
 package org.pdtoolkit.net.tls;
 
 import java.nio.ByteBuffer;
-import java.security.AlgorithmConstraints;
-import java.security.AlgorithmParameters;
-import java.security.CryptoPrimitive;
-import java.security.Key;
 import java.util.Optional;
-import java.util.Set;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -18,26 +13,6 @@ import org.pdtoolkit.units.PemFile;
 final class TrialHandshake {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int TURNS_MAX = 200;
-
-    /** Leaves the NIST curves as the only elliptic groups. Java 17 has no setter for the groups. */
-    private static final class NistGroups implements AlgorithmConstraints {
-        @Override
-        public boolean permits(
-                Set<CryptoPrimitive> uses, String name, AlgorithmParameters parameters) {
-            return !name.matches("(?i)(x25519|x448|.*mlkem).*");
-        }
-
-        @Override
-        public boolean permits(Set<CryptoPrimitive> uses, Key key) {
-            return true;
-        }
-
-        @Override
-        public boolean permits(
-                Set<CryptoPrimitive> uses, String name, Key key, AlgorithmParameters parameters) {
-            return true;
-        }
-    }
 
     private final SSLContext context;
 
@@ -65,7 +40,8 @@ final class TrialHandshake {
             client.setUseClientMode(true);
             SSLParameters parameters = client.getSSLParameters();
             parameters.setProtocols(new String[] {protocol});
-            parameters.setAlgorithmConstraints(nistGroups ? new NistGroups() : null);
+            parameters.setNamedGroups(
+                    nistGroups ? new String[] {"secp256r1", "secp384r1", "secp521r1"} : null);
             client.setSSLParameters(parameters);
             SSLEngine server = context.createSSLEngine();
             server.setUseClientMode(false);

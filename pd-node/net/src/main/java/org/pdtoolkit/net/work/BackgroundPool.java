@@ -57,14 +57,13 @@ public final class BackgroundPool implements AutoCloseable {
      */
     public void execute(Runnable work, CompletableFuture<?> result) {
         try {
-            threads.execute(
-                    () -> {
-                        try {
-                            work.run();
-                        } catch (RuntimeException | Error e) {
-                            result.completeExceptionally(e);
-                        }
-                    });
+            threads.execute(() -> {
+                try {
+                    work.run();
+                } catch (RuntimeException | Error e) {
+                    result.completeExceptionally(e);
+                }
+            });
         } catch (RejectedExecutionException full) {
             result.completeExceptionally(new KvException(KvError.TOO_MANY_REQUESTS));
         }

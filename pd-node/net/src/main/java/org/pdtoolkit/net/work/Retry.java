@@ -39,17 +39,15 @@ public record Retry(ScheduledExecutorService timer, long pauseMillis, long limit
             long deadlineNanos) {
         CompletableFuture.completedFuture(attempt)
                 .thenCompose(Supplier::get)
-                .whenComplete(
-                        (value, failure) -> {
-                            if (failure != null) {
-                                result.completeExceptionally(KvException.unwrapped(failure));
-                            } else if (value.isPresent()
-                                    || System.nanoTime() - deadlineNanos >= 0) {
-                                result.complete(value);
-                            } else {
-                                later(() -> run(attempt, result, deadlineNanos), result);
-                            }
-                        });
+                .whenComplete((value, failure) -> {
+                    if (failure != null) {
+                        result.completeExceptionally(KvException.unwrapped(failure));
+                    } else if (value.isPresent() || System.nanoTime() - deadlineNanos >= 0) {
+                        result.complete(value);
+                    } else {
+                        later(() -> run(attempt, result, deadlineNanos), result);
+                    }
+                });
     }
 
     private void later(Runnable next, CompletableFuture<?> result) {

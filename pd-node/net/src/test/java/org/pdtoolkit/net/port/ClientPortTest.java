@@ -178,13 +178,12 @@ class ClientPortTest {
         AtomicInteger most = new AtomicInteger();
         open(
                 call ->
-                        CompletableFuture.supplyAsync(
-                                () -> {
-                                    most.accumulateAndGet(underWay.incrementAndGet(), Math::max);
-                                    Thread.yield();
-                                    underWay.decrementAndGet();
-                                    return HttpReply.of(200, "text/plain", call.target());
-                                }),
+                        CompletableFuture.supplyAsync(() -> {
+                            most.accumulateAndGet(underWay.incrementAndGet(), Math::max);
+                            Thread.yield();
+                            underWay.decrementAndGet();
+                            return HttpReply.of(200, "text/plain", call.target());
+                        }),
                 PortLimits.defaults());
         // Send fewer than 128 requests, because the server closes a connection that pipelines more
         // than that in one read.

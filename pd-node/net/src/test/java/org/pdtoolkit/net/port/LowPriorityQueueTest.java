@@ -47,10 +47,8 @@ class LowPriorityQueueTest {
                                 LowPriorityQueue.add(
                                         loop,
                                         () ->
-                                                assertDoesNotThrow(
-                                                        () ->
-                                                                client.connect(
-                                                                        server.localAddress())));
+                                                assertDoesNotThrow(() ->
+                                                        client.connect(server.localAddress())));
                                 for (int i = 0; i < 1_000; i++) {
                                     LowPriorityQueue.add(loop, done::incrementAndGet);
                                 }

@@ -38,16 +38,14 @@ class PlainHttpTest {
     private static HttpReply list(CompletableFuture<?> start) {
         FiniteBody body =
                 client ->
-                        start.thenRun(
-                                () -> {
-                                    try (SubmissionPublisher<List<ByteBuffer>> chunks =
-                                            new SubmissionPublisher<>()) {
-                                        chunks.subscribe(client);
-                                        chunks.submit(
-                                                List.of(StandardCharsets.UTF_8.encode("[1,")));
-                                        chunks.submit(List.of(StandardCharsets.UTF_8.encode("2]")));
-                                    }
-                                });
+                        start.thenRun(() -> {
+                            try (SubmissionPublisher<List<ByteBuffer>> chunks =
+                                    new SubmissionPublisher<>()) {
+                                chunks.subscribe(client);
+                                chunks.submit(List.of(StandardCharsets.UTF_8.encode("[1,")));
+                                chunks.submit(List.of(StandardCharsets.UTF_8.encode("2]")));
+                            }
+                        });
         return HttpReply.streamed(200, List.of(), body);
     }
 
@@ -73,15 +71,15 @@ class PlainHttpTest {
             delimiter = '|',
             textBlock =
                     """
-    GET /a HTTP/1.0$$                             | false | HTTP/1.0 200 | /a
-    GET /a HTTP/1.1$Host: x$Connection: close$$$  | false | HTTP/1.1 200 | /a
-    GET /a HTTP/1.1~$Host: x$$                    | true  | HTTP/1.1 200 | /a
-    POST /a HTTP/1.0$Content-Length: 2$${}$       | false | HTTP/1.0 200 | /a
-    GET http://pd:2379/a?b HTTP/1.0~$~$           | false | HTTP/1.0 200 | /a?b
-    GET /list HTTP/1.0~$~$                        | false | HTTP/1.0 200 | [1,2]
-    GET /list HTTP/1.0$Connection: keep-alive$$   | false | HTTP/1.0 200 | [1,2]
-    GET /late-list HTTP/1.0$$                     | true  | HTTP/1.0 200 | [1,2]
-    """)
+                    GET /a HTTP/1.0$$                             | false | HTTP/1.0 200 | /a
+                    GET /a HTTP/1.1$Host: x$Connection: close$$$  | false | HTTP/1.1 200 | /a
+                    GET /a HTTP/1.1~$Host: x$$                    | true  | HTTP/1.1 200 | /a
+                    POST /a HTTP/1.0$Content-Length: 2$${}$       | false | HTTP/1.0 200 | /a
+                    GET http://pd:2379/a?b HTTP/1.0~$~$           | false | HTTP/1.0 200 | /a?b
+                    GET /list HTTP/1.0~$~$                        | false | HTTP/1.0 200 | [1,2]
+                    GET /list HTTP/1.0$Connection: keep-alive$$   | false | HTTP/1.0 200 | [1,2]
+                    GET /late-list HTTP/1.0$$                     | true  | HTTP/1.0 200 | [1,2]
+                    """)
     void theResponseIsCompleteAndEndsTheConnection(
             String request, boolean halfClose, String status, String body) throws IOException {
         String[] response = exchange(request, halfClose).split("\r\n\r\n", 2);

@@ -61,11 +61,10 @@ class WireStreamTest {
                 };
         port =
                 ClientPorts.open(
-                        List.of(
-                                () ->
-                                        ServerServiceDefinition.builder("test.Wire")
-                                                .addMethod(METHOD, handler)
-                                                .build()),
+                        List.of(() ->
+                                ServerServiceDefinition.builder("test.Wire")
+                                        .addMethod(METHOD, handler)
+                                        .build()),
                         request -> CompletableFuture.completedFuture(HttpReply.empty(404)));
         call = new RawCall(port, METHOD.getFullMethodName());
     }

@@ -242,12 +242,9 @@ class CertificateInUseTest {
                 "the refusal",
                 () ->
                         inUse.clients().stream()
-                                .anyMatch(
-                                        one ->
-                                                one.refused()
-                                                        && one.certificate()
-                                                                .issuer()
-                                                                .equals("CN=other")));
+                                .anyMatch(one ->
+                                        one.refused()
+                                                && one.certificate().issuer().equals("CN=other")));
         trust(authority, other);
         assertTrue(inUse.clients().stream().noneMatch(PresentedCertificates.Client::refused));
     }
@@ -286,13 +283,12 @@ class CertificateInUseTest {
                 "the two clients",
                 () ->
                         inUse.clients().stream()
-                                .map(
-                                        client ->
-                                                client.name()
-                                                        + "@"
-                                                        + client.address()
-                                                        + " "
-                                                        + client.refused())
+                                .map(client ->
+                                        client.name()
+                                                + "@"
+                                                + client.address()
+                                                + " "
+                                                + client.refused())
                                 .toList(),
                 List.of("node@127.0.0.1 true", "tikv@127.0.0.1 false")::equals);
     }

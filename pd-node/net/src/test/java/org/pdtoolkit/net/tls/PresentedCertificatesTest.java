@@ -35,14 +35,13 @@ class PresentedCertificatesTest {
 
     private List<String> listed() {
         return record.list(List.of(authority.getCertificate()), chain -> true).stream()
-                .map(
-                        client ->
-                                client.name()
-                                        + "@"
-                                        + client.address()
-                                        + (client.refused()
-                                                ? " refused"
-                                                : client.certificate().isDue(now) ? " due" : ""))
+                .map(client ->
+                        client.name()
+                                + "@"
+                                + client.address()
+                                + (client.refused()
+                                        ? " refused"
+                                        : client.certificate().isDue(now) ? " due" : ""))
                 .toList();
     }
 

@@ -99,17 +99,16 @@ class TlsContextsTest {
                                 .getServerSocketFactory()
                                 .createServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread answering =
-                new Thread(
-                        () -> {
-                            while (!server.isClosed()) {
-                                try (Socket socket = server.accept()) {
-                                    socket.getOutputStream().write(1);
-                                } catch (IOException e) {
-                                    // The client rejected the certificate, or the test has ended.
-                                    continue;
-                                }
-                            }
-                        });
+                new Thread(() -> {
+                    while (!server.isClosed()) {
+                        try (Socket socket = server.accept()) {
+                            socket.getOutputStream().write(1);
+                        } catch (IOException e) {
+                            // The client rejected the certificate, or the test has ended.
+                            continue;
+                        }
+                    }
+                });
         answering.setDaemon(true);
         answering.start();
     }

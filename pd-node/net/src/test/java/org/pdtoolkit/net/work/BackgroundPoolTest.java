@@ -38,11 +38,10 @@ class BackgroundPoolTest {
         for (int i = 0; i < work; i++) {
             int number = i;
             answers.add(
-                    pool.submit(
-                            () -> {
-                                await(release);
-                                return number;
-                            }));
+                    pool.submit(() -> {
+                        await(release);
+                        return number;
+                    }));
         }
         List<CompletableFuture<Integer>> failed =
                 answers.stream().filter(CompletableFuture::isCompletedExceptionally).toList();
@@ -58,10 +57,9 @@ class BackgroundPoolTest {
     @Test
     void workThatThrowsFailsItsAnswerOnly() throws Exception {
         CompletableFuture<Integer> answer =
-                pool.submit(
-                        () -> {
-                            throw new KvException(KvError.CORRUPT);
-                        });
+                pool.submit(() -> {
+                    throw new KvException(KvError.CORRUPT);
+                });
         assertEquals(KvError.CORRUPT, error(answer));
         assertEquals(7, pool.submit(() -> 7).get());
     }
@@ -70,10 +68,9 @@ class BackgroundPoolTest {
     @Test
     void anErrorFailsItsAnswerToo() throws Exception {
         CompletableFuture<Integer> answer =
-                pool.submit(
-                        () -> {
-                            throw new StackOverflowError("deep");
-                        });
+                pool.submit(() -> {
+                    throw new StackOverflowError("deep");
+                });
         ExecutionException failure =
                 assertThrows(
                         ExecutionException.class,

@@ -26,10 +26,9 @@ class RetryTest {
 
     private CompletableFuture<Optional<Integer>> ask(long limitMillis, Predicate<Integer> done) {
         return new Retry(timer, 1, limitMillis)
-                .call(
-                        () ->
-                                CompletableFuture.completedFuture(
-                                        Optional.of(attempts.incrementAndGet()).filter(done)));
+                .call(() ->
+                        CompletableFuture.completedFuture(
+                                Optional.of(attempts.incrementAndGet()).filter(done)));
     }
 
     @Test

@@ -206,12 +206,10 @@ public final class Audit {
             }
             return readSubject()
                     .thenApply(this::changes)
-                    .thenCompose(
-                            changes ->
-                                    append(
-                                            new AuditRecord(
-                                                    request, status, result, changes, note, summary,
-                                                    "")));
+                    .thenCompose(changes ->
+                            append(
+                                    new AuditRecord(
+                                            request, status, result, changes, note, summary, "")));
         }
 
         private CompletionStage<Void> store(long status, String result, List<FieldChange> changes) {

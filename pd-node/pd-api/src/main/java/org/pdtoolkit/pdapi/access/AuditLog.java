@@ -70,19 +70,18 @@ public final class AuditLog {
         AuditStore.Append append = store.newAppend(record, missedBefore);
         last =
                 last.thenComposeAsync(previous -> retry.call(() -> attempt(append)), retry.timer())
-                        .handle(
-                                (stored, failure) -> {
-                                    limiter.release();
-                                    if (failure != null || stored.isEmpty()) {
-                                        missed.addAndGet(1 + missedBefore);
-                                        LOG.warn(
-                                                "audit: cannot write the record to the"
-                                                        + " audit store, so it appears only in"
-                                                        + " this log: request={}",
-                                                Redaction.redact(record.request().target()));
-                                    }
-                                    return null;
-                                });
+                        .handle((stored, failure) -> {
+                            limiter.release();
+                            if (failure != null || stored.isEmpty()) {
+                                missed.addAndGet(1 + missedBefore);
+                                LOG.warn(
+                                        "audit: cannot write the record to the"
+                                                + " audit store, so it appears only in"
+                                                + " this log: request={}",
+                                        Redaction.redact(record.request().target()));
+                            }
+                            return null;
+                        });
         return last.copy();
     }
 

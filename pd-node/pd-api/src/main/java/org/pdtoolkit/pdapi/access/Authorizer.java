@@ -121,7 +121,7 @@ public final class Authorizer {
     CompletableFuture<Principal> identify(
             RolePolicy grants, ForwardedChain chain, Optional<String> credentials) {
         List<Hop> hops = chain.hops();
-        Hop connection = hops.get(hops.size() - 1);
+        Hop connection = hops.getLast();
         String via =
                 hops.size() > 1
                         ? (connection.address() + " " + connection.certificate()).strip()
@@ -189,11 +189,10 @@ public final class Authorizer {
         }
         return Status.UNAUTHENTICATED.withDescription(
                 Credentials.basic(token)
-                        .map(
-                                login ->
-                                        "authentication failed for user:"
-                                                + Audit.name(login.user())
-                                                + ": wrong password, or no such etcd user")
+                        .map(login ->
+                                "authentication failed for user:"
+                                        + Audit.name(login.user())
+                                        + ": wrong password, or no such etcd user")
                         .orElseGet(() -> KvErrorMapping.of(KvError.INVALID_AUTH_TOKEN).text()));
     }
 

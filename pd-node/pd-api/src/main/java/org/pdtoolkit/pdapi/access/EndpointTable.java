@@ -206,10 +206,8 @@ public final class EndpointTable {
                 flags.contains("local"),
                 flags.contains("own"),
                 Arrays.stream(Loading.values())
-                        .filter(
-                                kind ->
-                                        flags.contains(
-                                                "load-" + kind.name().toLowerCase(Locale.ROOT)))
+                        .filter(kind ->
+                                flags.contains("load-" + kind.name().toLowerCase(Locale.ROOT)))
                         .findFirst()
                         .orElse(Loading.REFUSES));
     }

@@ -94,12 +94,9 @@ public final class RateLimiter {
         for (Section section : Section.values()) {
             String kind = section.name().toLowerCase(Locale.ROOT);
             gauges.get(section)
-                    .forEach(
-                            (api, gauge) ->
-                                    samples.put(
-                                            CONCURRENCY,
-                                            Map.of("kind", kind, "api", api),
-                                            gauge.peak()));
+                    .forEach((api, gauge) ->
+                            samples.put(
+                                    CONCURRENCY, Map.of("kind", kind, "api", api), gauge.peak()));
         }
         return samples;
     }
@@ -110,11 +107,10 @@ public final class RateLimiter {
     public CompletableFuture<ServiceMiddlewareConfig> change(
             UnaryOperator<ServiceMiddlewareConfig> edit) {
         return store.update(edit)
-                .thenApply(
-                        updated -> {
-                            apply(updated);
-                            return updated.config();
-                        });
+                .thenApply(updated -> {
+                    apply(updated);
+                    return updated.config();
+                });
     }
 
     /**
@@ -131,13 +127,10 @@ public final class RateLimiter {
         CompletableFuture<Void> unused =
                 store.readLocal()
                         .thenAccept(this::apply)
-                        .exceptionally(
-                                failure -> {
-                                    LOG.debug(
-                                            "cannot refresh the rate limits: {}",
-                                            failure.toString());
-                                    return null;
-                                });
+                        .exceptionally(failure -> {
+                            LOG.debug("cannot refresh the rate limits: {}", failure.toString());
+                            return null;
+                        });
     }
 
     private synchronized void apply(ServiceMiddlewareStore.Versioned stored) {
@@ -150,13 +143,12 @@ public final class RateLimiter {
             Map<String, Limiter> mine = limiters.get(section);
             Map<String, RateLimit> wanted = next.limits(section).byName();
             mine.keySet().retainAll(wanted.keySet());
-            wanted.forEach(
-                    (name, limit) -> {
-                        Limiter known = mine.get(name);
-                        if (known == null || !known.limit().equals(limit)) {
-                            mine.put(name, new Limiter(limit, nanos.getAsLong()));
-                        }
-                    });
+            wanted.forEach((name, limit) -> {
+                Limiter known = mine.get(name);
+                if (known == null || !known.limit().equals(limit)) {
+                    mine.put(name, new Limiter(limit, nanos.getAsLong()));
+                }
+            });
         }
         settings = next;
     }

@@ -119,10 +119,8 @@ public final class RequestRoles {
 
     private boolean writesPdKeys(Message request) {
         return RpcMessages.writtenKeys(request, leaseKeys)
-                .anyMatch(
-                        keys ->
-                                PD_PREFIXES.stream()
-                                        .anyMatch(pd -> overlap(keys, KeyRange.prefix(pd))));
+                .anyMatch(keys ->
+                        PD_PREFIXES.stream().anyMatch(pd -> overlap(keys, KeyRange.prefix(pd))));
     }
 
     private static boolean readsAuditLog(Message request) {

@@ -83,10 +83,8 @@ public final class RoleFilter implements HttpEndpoints {
             denial =
                     requestRoles
                             .ofMemberPath(path, policy, principal.caller().certificate())
-                            .flatMap(
-                                    needs ->
-                                            principal.check(
-                                                    needs.roles(), action + needs.detail()));
+                            .flatMap(needs ->
+                                    principal.check(needs.roles(), action + needs.detail()));
         }
         if (denial.isEmpty()) {
             return next.handle(identified);

@@ -96,10 +96,8 @@ final class RpcMessages {
     private static Optional<JoinRequest> join(Message message) {
         MemberAddRequest add = MemberAddRequest.newBuilder().mergeFrom(message).build();
         return JoinFields.of(add)
-                .map(
-                        join ->
-                                new JoinRequest(
-                                        join.name(), add.getPeerURLsList(), join.previousId()));
+                .map(join ->
+                        new JoinRequest(join.name(), add.getPeerURLsList(), join.previousId()));
     }
 
     private static boolean listsAlarms(Message request) {
@@ -168,19 +166,17 @@ final class RpcMessages {
         Message.Builder copy = message.toBuilder();
         copy.setUnknownFields(UnknownFieldSet.getDefaultInstance());
         message.getAllFields()
-                .forEach(
-                        (field, value) -> {
-                            boolean nested = field.getType() == FieldDescriptor.Type.MESSAGE;
-                            if (isSecret(field)) {
-                                copy.clearField(field);
-                            } else if (nested && value instanceof List<?> list) {
-                                copy.setField(
-                                        field,
-                                        list.stream().map(one -> redacted((Message) one)).toList());
-                            } else if (nested) {
-                                copy.setField(field, redacted((Message) value));
-                            }
-                        });
+                .forEach((field, value) -> {
+                    boolean nested = field.getType() == FieldDescriptor.Type.MESSAGE;
+                    if (isSecret(field)) {
+                        copy.clearField(field);
+                    } else if (nested && value instanceof List<?> list) {
+                        copy.setField(
+                                field, list.stream().map(one -> redacted((Message) one)).toList());
+                    } else if (nested) {
+                        copy.setField(field, redacted((Message) value));
+                    }
+                });
         return copy.build();
     }
 

@@ -45,11 +45,10 @@ public record CallAdmission(PdChecks checks, PdLeadership leadership, LeaderWait
             checks.check(access, loading, header);
         } catch (StatusRuntimeException | HeaderError refusal) {
             return turnOf(loading)
-                    .thenCompose(
-                            ended -> {
-                                checks.check(access, loading, header);
-                                return handler.apply(request);
-                            });
+                    .thenCompose(ended -> {
+                        checks.check(access, loading, header);
+                        return handler.apply(request);
+                    });
         }
         return handler.apply(request);
     }
@@ -102,11 +101,10 @@ public record CallAdmission(PdChecks checks, PdLeadership leadership, LeaderWait
             return NOW;
         }
         return turn.thenRun(call)
-                .exceptionally(
-                        failure -> {
-                            client.onError(UnaryCall.internal(failure).asException());
-                            return null;
-                        });
+                .exceptionally(failure -> {
+                    client.onError(UnaryCall.internal(failure).asException());
+                    return null;
+                });
     }
 
     /**
@@ -123,10 +121,9 @@ public record CallAdmission(PdChecks checks, PdLeadership leadership, LeaderWait
         boolean lacksRegions = loading == Loading.WAITS && !leadership.endOfLoad().isDone();
         return LoopTurn.currentLoop()
                 .map(Context.current()::fixedContextExecutor)
-                .map(
-                        loop ->
-                                (lacksRegions ? leader.awaitRegions() : leader.awaitLeader())
-                                        .thenRunAsync(() -> {}, loop))
+                .map(loop ->
+                        (lacksRegions ? leader.awaitRegions() : leader.awaitLeader())
+                                .thenRunAsync(() -> {}, loop))
                 .orElse(NOW);
     }
 }

@@ -31,18 +31,16 @@ public final class ErrorStyle {
 
     /** Reports every error as a gRPC status with this code. */
     public static ErrorStyle status(Status.Code code) {
-        return new ErrorStyle(
-                (row, text) ->
-                        row.attachTo(code.toStatus().withDescription(text)).asRuntimeException());
+        return new ErrorStyle((row, text) ->
+                row.attachTo(code.toStatus().withDescription(text)).asRuntimeException());
     }
 
     /** Returns this style, except that one error is reported in the response header. */
     public ErrorStyle exceptInHeader(ErrorRow excepted) {
-        return new ErrorStyle(
-                (row, text) ->
-                        row == excepted
-                                ? new HeaderError(row, row.header(), text)
-                                : error.apply(row, text));
+        return new ErrorStyle((row, text) ->
+                row == excepted
+                        ? new HeaderError(row, row.header(), text)
+                        : error.apply(row, text));
     }
 
     /** Wraps a handler so that its errors are reported in this style. */

@@ -63,14 +63,13 @@ public final class KeyWatch<T> implements WatchListener {
         stream.setOnReadyHandler(listener::resume);
         stream.setOnCancelHandler(listener::end);
         var unused =
-                request.whenComplete(
-                        (known, failure) -> {
-                            if (failure == null) {
-                                listener.begin(kv, known);
-                            } else {
-                                listener.fail(failure);
-                            }
-                        });
+                request.whenComplete((known, failure) -> {
+                    if (failure == null) {
+                        listener.begin(kv, known);
+                    } else {
+                        listener.fail(failure);
+                    }
+                });
     }
 
     private void begin(ReplicatedKv kv, WatchRequest request) {

@@ -108,11 +108,8 @@ public final class LeaderChange implements LeaderWait {
     public Optional<Member> otherLeader() {
         return leadership
                 .leader()
-                .filter(
-                        leader ->
-                                !leadership.promoted()
-                                        && !leader.clientUrls().isEmpty()
-                                        && hasLeader());
+                .filter(leader ->
+                        !leadership.promoted() && !leader.clientUrls().isEmpty() && hasLeader());
     }
 
     /** Returns a future that completes when this member knows a leader or the wait times out. */

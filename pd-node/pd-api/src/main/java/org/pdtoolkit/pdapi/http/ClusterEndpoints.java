@@ -78,55 +78,49 @@ public final class ClusterEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> cluster(HttpCall call, List<String> variables) {
         return done(
-                HttpResponses.json(
-                        json -> {
-                            json.writeStartObject();
-                            GoJson.unsignedField(json, "id", cluster.clusterId());
-                            json.writeNumberField("max_peer_count", maxReplicas.getAsInt());
-                            json.writeEndObject();
-                        }));
+                HttpResponses.json(json -> {
+                    json.writeStartObject();
+                    GoJson.unsignedField(json, "id", cluster.clusterId());
+                    json.writeNumberField("max_peer_count", maxReplicas.getAsInt());
+                    json.writeEndObject();
+                }));
     }
 
     private CompletionStage<HttpReply> clusterStatus(HttpCall call, List<String> variables) {
         return done(
-                HttpResponses.json(
-                        json -> {
-                            json.writeStartObject();
-                            json.writeStringField(
-                                    "raft_bootstrap_time", time(cluster.bootstrapTimeNanos()));
-                            json.writeBooleanField(
-                                    "is_initialized", cluster.bootstrappedWithoutRegions());
-                            json.writeStringField("replication_status", "");
-                            json.writeEndObject();
-                        }));
+                HttpResponses.json(json -> {
+                    json.writeStartObject();
+                    json.writeStringField(
+                            "raft_bootstrap_time", time(cluster.bootstrapTimeNanos()));
+                    json.writeBooleanField("is_initialized", cluster.bootstrappedWithoutRegions());
+                    json.writeStringField("replication_status", "");
+                    json.writeEndObject();
+                }));
     }
 
     private CompletionStage<HttpReply> version(HttpCall call, List<String> variables) {
         return done(
-                HttpResponses.json(
-                        json -> {
-                            json.writeStartObject();
-                            json.writeStringField("version", node.get().version());
-                            json.writeStringField("build_time", "");
-                            json.writeStringField("hash", "");
-                            json.writeStringField("branch", "");
-                            json.writeEndObject();
-                        }));
+                HttpResponses.json(json -> {
+                    json.writeStartObject();
+                    json.writeStringField("version", node.get().version());
+                    json.writeStringField("build_time", "");
+                    json.writeStringField("hash", "");
+                    json.writeStringField("branch", "");
+                    json.writeEndObject();
+                }));
     }
 
     private CompletionStage<HttpReply> status(HttpCall call, List<String> variables) {
         return done(
-                HttpResponses.json(
-                        json -> {
-                            json.writeStartObject();
-                            json.writeStringField("build_ts", node.get().buildTime());
-                            json.writeStringField("version", node.get().version());
-                            json.writeStringField("git_hash", node.get().gitHash());
-                            json.writeNumberField(
-                                    "start_timestamp", node.get().startTimestampSeconds());
-                            json.writeStringField("kernel_type", "Classic");
-                            json.writeEndObject();
-                        }));
+                HttpResponses.json(json -> {
+                    json.writeStartObject();
+                    json.writeStringField("build_ts", node.get().buildTime());
+                    json.writeStringField("version", node.get().version());
+                    json.writeStringField("git_hash", node.get().gitHash());
+                    json.writeNumberField("start_timestamp", node.get().startTimestampSeconds());
+                    json.writeStringField("kernel_type", "Classic");
+                    json.writeEndObject();
+                }));
     }
 
     /**

@@ -33,11 +33,10 @@ public final class ElectionEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> elections(HttpCall call, List<String> variables) {
         return leadership
                 .elections()
-                .handle(
-                        (elections, failure) ->
-                                failure != null
-                                        ? FailureReplies.failed(failure)
-                                        : HttpResponses.json(json -> write(json, elections)));
+                .handle((elections, failure) ->
+                        failure != null
+                                ? FailureReplies.failed(failure)
+                                : HttpResponses.json(json -> write(json, elections)));
     }
 
     private static void write(JsonGenerator json, List<Election> elections) throws IOException {

@@ -166,11 +166,10 @@ final class LeaderProxy {
                         leadership
                                 .leader()
                                 .filter(leader -> !leader.clientUrls().isEmpty())
-                                .map(
-                                        leader ->
-                                                untilReplaced(
-                                                        leader.clientUrls(),
-                                                        send(client.destination(leader), true)))
+                                .map(leader ->
+                                        untilReplaced(
+                                                leader.clientUrls(),
+                                                send(client.destination(leader), true)))
                                 .orElseGet(Retry::again);
                 // This member learns of no further leader, so it acts like a proxy.
                 case FORWARD ->
@@ -190,14 +189,13 @@ final class LeaderProxy {
             }
             CompletableFuture<Optional<HttpReply>> first = new CompletableFuture<>();
             CompletionStage<Optional<HttpReply>> unused =
-                    sent.whenComplete(
-                            (reply, error) -> {
-                                if (error == null) {
-                                    first.complete(reply);
-                                } else {
-                                    first.completeExceptionally(error);
-                                }
-                            });
+                    sent.whenComplete((reply, error) -> {
+                        if (error == null) {
+                            first.complete(reply);
+                        } else {
+                            first.completeExceptionally(error);
+                        }
+                    });
             watch(leader, first);
             return first;
         }
@@ -217,14 +215,13 @@ final class LeaderProxy {
                         }
                         CompletionStage<Void> unused =
                                 attempt()
-                                        .thenAccept(
-                                                reply -> {
-                                                    if (reply.isPresent()) {
-                                                        first.complete(reply);
-                                                    } else {
-                                                        watch(leader, first);
-                                                    }
-                                                });
+                                        .thenAccept(reply -> {
+                                            if (reply.isPresent()) {
+                                                first.complete(reply);
+                                            } else {
+                                                watch(leader, first);
+                                            }
+                                        });
                     };
             try {
                 ScheduledFuture<?> next =
@@ -249,11 +246,10 @@ final class LeaderProxy {
             }
             // Check again: a whole transfer may have passed since the first check.
             return CompletableFuture.completedFuture(serves())
-                    .thenCompose(
-                            serving ->
-                                    serving
-                                            ? local.get().thenApply(Optional::of)
-                                            : Retry.<HttpReply>again())
+                    .thenCompose(serving ->
+                            serving
+                                    ? local.get().thenApply(Optional::of)
+                                    : Retry.<HttpReply>again())
                     .whenComplete((reply, error) -> writes.leave());
         }
 
@@ -341,12 +337,11 @@ final class LeaderProxy {
         List<HttpField> fields = new ArrayList<>();
         response.headers()
                 .map()
-                .forEach(
-                        (name, values) -> {
-                            if (!name.startsWith(":")) {
-                                values.forEach(value -> fields.add(new HttpField(name, value)));
-                            }
-                        });
+                .forEach((name, values) -> {
+                    if (!name.startsWith(":")) {
+                        values.forEach(value -> fields.add(new HttpField(name, value)));
+                    }
+                });
         return new HttpReply(
                 response.statusCode(),
                 EndToEndHeaders.of(fields, REPLACED_RESPONSE_HEADERS),

@@ -73,17 +73,16 @@ public final class MicroserviceEndpoints implements HttpEndpoints {
     /** Wraps an endpoint to require a bootstrapped cluster and a valid keyspace group ID. */
     private HttpEndpoint validated(HttpEndpoint endpoint) {
         return (call, variables) ->
-                V2Api.answer(
-                        () -> {
-                            if (!cluster.bootstrapped()) {
-                                throw new ApiException(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
-                            }
-                            boolean valid =
-                                    variables.isEmpty()
-                                            || (variables.get(0).matches("\\d{1,18}")
-                                                    && isGroup(Long.valueOf(variables.get(0))));
-                            return valid ? endpoint.handle(call, variables) : badId();
-                        });
+                V2Api.answer(() -> {
+                    if (!cluster.bootstrapped()) {
+                        throw new ApiException(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
+                    }
+                    boolean valid =
+                            variables.isEmpty()
+                                    || (variables.get(0).matches("\\d{1,18}")
+                                            && isGroup(Long.valueOf(variables.get(0))));
+                    return valid ? endpoint.handle(call, variables) : badId();
+                });
     }
 
     private static CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {

@@ -111,12 +111,11 @@ public final class PdApi implements HttpApi.Dispatcher {
         }
         CompletionStage<HttpReply> first = local ? router.route(call, path) : onLeader.get();
         return first.thenCompose(reply -> handedOver(reply) ? onLeader.get() : V2Api.done(reply))
-                .thenApply(
-                        reply ->
-                                handedOver(reply)
-                                        ? HttpResponses.message(
-                                                503, "the leader changed again; repeat the request")
-                                        : reply);
+                .thenApply(reply ->
+                        handedOver(reply)
+                                ? HttpResponses.message(
+                                        503, "the leader changed again; repeat the request")
+                                : reply);
     }
 
     private static boolean handedOver(HttpReply reply) {

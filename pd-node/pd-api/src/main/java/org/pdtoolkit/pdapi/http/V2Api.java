@@ -67,13 +67,12 @@ public final class V2Api {
 
     private static HttpEndpoint require(BooleanSupplier bootstrapped, HttpEndpoint endpoint) {
         return (call, variables) ->
-                answer(
-                        () -> {
-                            if (!bootstrapped.getAsBoolean()) {
-                                throw new ApiException(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
-                            }
-                            return endpoint.handle(call, variables);
-                        });
+                answer(() -> {
+                    if (!bootstrapped.getAsBoolean()) {
+                        throw new ApiException(ErrorCatalogue.CLUSTER_NOT_BOOTSTRAPPED);
+                    }
+                    return endpoint.handle(call, variables);
+                });
     }
 
     private static HttpReply failed(Throwable failure) {

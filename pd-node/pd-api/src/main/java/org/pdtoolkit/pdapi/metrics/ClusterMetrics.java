@@ -183,23 +183,22 @@ public final class ClusterMetrics {
 
     /** Samples the gauges on the "regions" thread, and starts a region scan if one is due. */
     public CompletableFuture<Void> read() {
-        return cluster.query(
-                state -> {
-                    MetricSamples now = new MetricSamples();
-                    new StoreGauges(state, now, release()).read();
-                    state.cluster()
-                            .hot()
-                            .buckets()
-                            .forEach(bucket -> bucketDegrees.record(bucket.degree()));
-                    new SchedulingGauges(state, now).read();
-                    new HotRegionGauges(state.cluster().hot(), now).read();
-                    readings = now;
-                    retainStores(id -> state.cluster().stores().get(id) != null);
-                    if (!surveying && nanos.getAsLong() - nextSurvey >= 0) {
-                        survey(RegionStateCounts.of(state.cluster()));
-                    }
-                    return null;
-                });
+        return cluster.query(state -> {
+            MetricSamples now = new MetricSamples();
+            new StoreGauges(state, now, release()).read();
+            state.cluster()
+                    .hot()
+                    .buckets()
+                    .forEach(bucket -> bucketDegrees.record(bucket.degree()));
+            new SchedulingGauges(state, now).read();
+            new HotRegionGauges(state.cluster().hot(), now).read();
+            readings = now;
+            retainStores(id -> state.cluster().stores().get(id) != null);
+            if (!surveying && nanos.getAsLong() - nextSurvey >= 0) {
+                survey(RegionStateCounts.of(state.cluster()));
+            }
+            return null;
+        });
     }
 
     private PdRelease release() {
@@ -236,9 +235,8 @@ public final class ClusterMetrics {
         counts.removing()
                 .forEach((state, n) -> put(counted, "pd_regions_offline_status", state, n));
         counts.isolation()
-                .forEach(
-                        (label, n) ->
-                                counted.put("pd_regions_label_level", Map.of("type", label), n));
+                .forEach((label, n) ->
+                        counted.put("pd_regions_label_level", Map.of("type", label), n));
         // Also export the missing-peer count under the label value that PD's alert rule uses.
         counted.put(
                 "pd_regions_status",

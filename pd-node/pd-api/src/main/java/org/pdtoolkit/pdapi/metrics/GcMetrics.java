@@ -93,17 +93,12 @@ public final class GcMetrics {
                         .sorted(Comparator.comparingLong(Lag::millis).reversed())
                         .limit(KEYSPACES_MAX);
         Stream.concat(lag(states.get(0), unified.globalBarriers().values()).stream(), keyspaces)
-                .forEach(
-                        lag ->
-                                read.put(
-                                        LAG,
-                                        new TreeMap<>(
-                                                Map.of(
-                                                        "keyspace",
-                                                        lag.keyspace,
-                                                        "holder",
-                                                        lag.holder)),
-                                        lag.millis / 1_000.0));
+                .forEach(lag ->
+                        read.put(
+                                LAG,
+                                new TreeMap<>(
+                                        Map.of("keyspace", lag.keyspace, "holder", lag.holder)),
+                                lag.millis / 1_000.0));
         return read;
     }
 
@@ -114,10 +109,8 @@ public final class GcMetrics {
         Optional<Barrier> holder =
                 Stream.concat(state.barriers().values().stream(), global.stream())
                         .filter(barrier -> !barrier.expired(now))
-                        .filter(
-                                barrier ->
-                                        Long.compareUnsigned(barrier.ts(), state.txnSafePoint())
-                                                <= 0)
+                        .filter(barrier ->
+                                Long.compareUnsigned(barrier.ts(), state.txnSafePoint()) <= 0)
                         .min((a, b) -> Long.compareUnsigned(a.ts(), b.ts()));
         long point = state.gcSafePoint() == 0 ? state.txnSafePoint() : state.gcSafePoint();
         if (point == 0 && holder.isEmpty()) {

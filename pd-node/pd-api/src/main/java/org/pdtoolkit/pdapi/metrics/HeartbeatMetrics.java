@@ -130,12 +130,11 @@ public final class HeartbeatMetrics {
 
     /** Removes the series of stores that were deleted or have a new address. */
     public void removeOutdated() {
-        byStore.forEach(
-                (id, counts) -> {
-                    if (counts.address.isEmpty() || !counts.address.equals(addresses.apply(id))) {
-                        remove(id);
-                    }
-                });
+        byStore.forEach((id, counts) -> {
+            if (counts.address.isEmpty() || !counts.address.equals(addresses.apply(id))) {
+                remove(id);
+            }
+        });
     }
 
     /** Removes the series of all stores. A former leader would not notice that one is deleted. */

@@ -133,7 +133,7 @@ final class OperatorMetrics implements OperatorListener {
         }
         // Moving a peer together with its leadership counts as one move.
         var moves = operator.moves();
-        Operator.Move move = moves.get(moves.size() - 1);
+        Operator.Move move = moves.getLast();
         String from = Long.toUnsignedString(move.from());
         String to = Long.toUnsignedString(move.to());
         if (isHot) {

@@ -172,28 +172,18 @@ public final class ResourceGroupMetrics {
         LongFunction<Optional<String>> name = id -> names.computeIfAbsent(id, keyspaceNames::apply);
         for (GroupReport group : groups.reports(GROUPS_MAX)) {
             name.apply(group.id().keyspace())
-                    .ifPresent(
-                            keyspace -> {
-                                Map<String, String> labels =
-                                        Map.of(
-                                                "resource_group",
-                                                group.id().name(),
-                                                KEYSPACE,
-                                                keyspace);
-                                putState(next, labels, group);
-                                putConsumption(next, labels, group);
-                            });
+                    .ifPresent(keyspace -> {
+                        Map<String, String> labels =
+                                Map.of("resource_group", group.id().name(), KEYSPACE, keyspace);
+                        putState(next, labels, group);
+                        putConsumption(next, labels, group);
+                    });
         }
         groups.serviceLimits(GROUPS_MAX)
-                .forEach(
-                        (id, rate) ->
-                                name.apply(id)
-                                        .ifPresent(
-                                                keyspace ->
-                                                        next.put(
-                                                                LIMIT,
-                                                                Map.of(KEYSPACE, keyspace),
-                                                                rate)));
+                .forEach((id, rate) ->
+                        name.apply(id)
+                                .ifPresent(keyspace ->
+                                        next.put(LIMIT, Map.of(KEYSPACE, keyspace), rate)));
         samples = next;
     }
 
@@ -226,16 +216,11 @@ public final class ResourceGroupMetrics {
         }
         Map<String, String> named = with(labels, "name", group.id().name());
         group.consumption()
-                .forEach(
-                        (workload, totals) -> {
-                            Map<String, String> typed = with(named, "type", label(workload));
-                            SUMS.forEach(
-                                    sum ->
-                                            out.put(
-                                                    sum.name(),
-                                                    typed,
-                                                    sum.value().applyAsDouble(totals)));
-                        });
+                .forEach((workload, totals) -> {
+                    Map<String, String> typed = with(named, "type", label(workload));
+                    SUMS.forEach(
+                            sum -> out.put(sum.name(), typed, sum.value().applyAsDouble(totals)));
+                });
         out.put(
                 SQL_UNITS,
                 named,

@@ -128,11 +128,11 @@ class AuditTest {
         append(1);
         assertEquals(
                 """
-            {"time":"t","member":"m","user":"u","program":"p","certificate":"c","address":"a",\
-            "via":"v","method":"POST","target":"/x","body":"b","status":0,"result":"r",\
-            "changes":[{"field":"f","before":null,"after":1}],"note":"n","missed":0,\
-            "previous_hash":""}\
-            """,
+                {"time":"t","member":"m","user":"u","program":"p","certificate":"c","address":"a",\
+                "via":"v","method":"POST","target":"/x","body":"b","status":0,"result":"r",\
+                "changes":[{"field":"f","before":null,"after":1}],"note":"n","missed":0,\
+                "previous_hash":""}\
+                """,
                 kv.get(key(1).toUtf8()));
     }
 
@@ -279,11 +279,11 @@ class AuditTest {
             delimiter = '|',
             textBlock =
                     """
-        pd-http-client | 10.0.0.5        | 10.0.0.5:4000,10.0.0.5:4001
-        pd-http-client | 0:0:0:0:0:0:0:1 | [::1]:4000
-        pd-http-client | 10.0.0.6        | ''
-        pdctl          | 10.0.0.5        | ''
-        """)
+                    pd-http-client | 10.0.0.5        | 10.0.0.5:4000,10.0.0.5:4001
+                    pd-http-client | 0:0:0:0:0:0:0:1 | [::1]:4000
+                    pd-http-client | 10.0.0.6        | ''
+                    pdctl          | 10.0.0.5        | ''
+                    """)
     void aLiveTidbServerOnTheCallersHostIsFound(String program, String address, String servers) {
         for (String key :
                 List.of(

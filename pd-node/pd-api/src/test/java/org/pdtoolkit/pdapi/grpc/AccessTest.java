@@ -57,12 +57,11 @@ class AccessTest {
     }
 
     private void open(Access access) {
-        open(
-                table ->
-                        table.unary(
-                                PDGrpc.getGetStoreMethod(),
-                                access,
-                                request -> GetStoreResponse.getDefaultInstance()));
+        open(table ->
+                table.unary(
+                        PDGrpc.getGetStoreMethod(),
+                        access,
+                        request -> GetStoreResponse.getDefaultInstance()));
     }
 
     private void open(PdCalls call) {
@@ -81,13 +80,12 @@ class AccessTest {
 
     /** Ends a call's wait for the leader's confirmation, on another thread as the timer does. */
     private CompletableFuture<Void> confirm() {
-        return CompletableFuture.runAsync(
-                () -> {
-                    if (placement.fenced && quorumConfirms) {
-                        placement.bootstrapped = true;
-                        placement.serving = true;
-                    }
-                });
+        return CompletableFuture.runAsync(() -> {
+            if (placement.fenced && quorumConfirms) {
+                placement.bootstrapped = true;
+                placement.serving = true;
+            }
+        });
     }
 
     @ParameterizedTest
@@ -96,12 +94,12 @@ class AccessTest {
             delimiter = '|',
             textBlock =
                     """
-            ACCESS                   | WITHOUT_A_QUORUM
-            LEADER                   | not leader
-            BOOTSTRAPPED             | not leader
-            BOOTSTRAPPED_FIRST       | NOT_BOOTSTRAPPED
-            BOOTSTRAPPED_OR_FOLLOWER | not leader and follower handling not allowed
-            """)
+                    ACCESS                   | WITHOUT_A_QUORUM
+                    LEADER                   | not leader
+                    BOOTSTRAPPED             | not leader
+                    BOOTSTRAPPED_FIRST       | NOT_BOOTSTRAPPED
+                    BOOTSTRAPPED_OR_FOLLOWER | not leader and follower handling not allowed
+                    """)
     void aLeaderThatWasPausedAnswersWhenAQuorumConfirmsIt(Access access, String refusal) {
         open(access);
         Metadata forwarded = new Metadata();
@@ -145,23 +143,23 @@ class AccessTest {
             useHeadersInDisplayName = true,
             delimiter = '|',
             textBlock =
-                    """
-            ACCESS                   | NODE            | FOR_THE_LEADER | FOR_ANYONE
-            ANY_MEMBER               | unstarted       | NOT_BOOTSTRAPPED | NOT_BOOTSTRAPPED
-            ANY_MEMBER               | follower        | OK | OK
-            LEADER                   | unstarted       | server not started | server not started
-            LEADER                   | follower        | not leader | not leader
-            LEADER                   | unbootstrapped  | OK | OK
-            BOOTSTRAPPED             | follower        | not leader | not leader
-            BOOTSTRAPPED             | unbootstrapped  | NOT_BOOTSTRAPPED | NOT_BOOTSTRAPPED
-            BOOTSTRAPPED             | leader          | OK | OK
-            BOOTSTRAPPED_FIRST       | follower        | NOT_BOOTSTRAPPED | NOT_BOOTSTRAPPED
-            BOOTSTRAPPED_FIRST       | leader          | OK | OK
-            BOOTSTRAPPED_OR_FOLLOWER | follower        | \
-            not leader and follower handling not allowed | OK
-            BOOTSTRAPPED_OR_FOLLOWER | unbootstrapped  | NOT_BOOTSTRAPPED | NOT_BOOTSTRAPPED
-            BOOTSTRAPPED_OR_FOLLOWER | leader          | OK | OK
-            """)
+"""
+ACCESS                   | NODE            | FOR_THE_LEADER | FOR_ANYONE
+ANY_MEMBER               | unstarted       | NOT_BOOTSTRAPPED | NOT_BOOTSTRAPPED
+ANY_MEMBER               | follower        | OK | OK
+LEADER                   | unstarted       | server not started | server not started
+LEADER                   | follower        | not leader | not leader
+LEADER                   | unbootstrapped  | OK | OK
+BOOTSTRAPPED             | follower        | not leader | not leader
+BOOTSTRAPPED             | unbootstrapped  | NOT_BOOTSTRAPPED | NOT_BOOTSTRAPPED
+BOOTSTRAPPED             | leader          | OK | OK
+BOOTSTRAPPED_FIRST       | follower        | NOT_BOOTSTRAPPED | NOT_BOOTSTRAPPED
+BOOTSTRAPPED_FIRST       | leader          | OK | OK
+BOOTSTRAPPED_OR_FOLLOWER | follower        | \
+not leader and follower handling not allowed | OK
+BOOTSTRAPPED_OR_FOLLOWER | unbootstrapped  | NOT_BOOTSTRAPPED | NOT_BOOTSTRAPPED
+BOOTSTRAPPED_OR_FOLLOWER | leader          | OK | OK
+""")
     void theNodeAnswersByItsState(
             Access access, String node, String forTheLeader, String forAnyone) {
         placement.clusterId = node.equals("unstarted") ? 0 : CLUSTER;
@@ -181,15 +179,15 @@ class AccessTest {
             delimiter = '|',
             textBlock =
                     """
-            ACCESS                   | SERVING | ANSWER
-            ANY_MEMBER               | true    | OK
-            LEADER                   | true    | mismatch cluster id, need 7 but got 8
-            LEADER                   | false   | not leader
-            BOOTSTRAPPED             | true    | mismatch cluster id, need 7 but got 8
-            BOOTSTRAPPED_FIRST       | true    | mismatch cluster id, need 7 but got 8
-            BOOTSTRAPPED_OR_FOLLOWER | true    | mismatch cluster id, need 7 but got 8
-            BOOTSTRAPPED_OR_FOLLOWER | false   | mismatch cluster id, need 7 but got 8
-            """)
+                    ACCESS                   | SERVING | ANSWER
+                    ANY_MEMBER               | true    | OK
+                    LEADER                   | true    | mismatch cluster id, need 7 but got 8
+                    LEADER                   | false   | not leader
+                    BOOTSTRAPPED             | true    | mismatch cluster id, need 7 but got 8
+                    BOOTSTRAPPED_FIRST       | true    | mismatch cluster id, need 7 but got 8
+                    BOOTSTRAPPED_OR_FOLLOWER | true    | mismatch cluster id, need 7 but got 8
+                    BOOTSTRAPPED_OR_FOLLOWER | false   | mismatch cluster id, need 7 but got 8
+                    """)
     void theClusterIdIsCheckedAfterLeadership(Access access, boolean serving, String answer) {
         placement.serving = serving;
         open(access);
@@ -204,12 +202,12 @@ class AccessTest {
             delimiter = '|',
             textBlock =
                     """
-            ACCESS                   | ANSWER
-            LEADER                   | not leader
-            BOOTSTRAPPED             | not leader
-            BOOTSTRAPPED_FIRST       | NOT_BOOTSTRAPPED
-            BOOTSTRAPPED_OR_FOLLOWER | not leader
-            """)
+                    ACCESS                   | ANSWER
+                    LEADER                   | not leader
+                    BOOTSTRAPPED             | not leader
+                    BOOTSTRAPPED_FIRST       | NOT_BOOTSTRAPPED
+                    BOOTSTRAPPED_OR_FOLLOWER | not leader
+                    """)
     void callsThatMayBeForwardedAreRefusedWithoutALeader(Access access, String answer) {
         placement.serving = false;
         placement.bootstrapped = false;
@@ -226,12 +224,11 @@ class AccessTest {
         placement.serving = false;
         placement.bootstrapped = false;
         placement.leader = Optional.empty();
-        open(
-                table ->
-                        table.unary(
-                                PDGrpc.getGetMembersMethod(),
-                                Access.ANY_MEMBER,
-                                request -> GetMembersResponse.getDefaultInstance()));
+        open(table ->
+                table.unary(
+                        PDGrpc.getGetMembersMethod(),
+                        Access.ANY_MEMBER,
+                        request -> GetMembersResponse.getDefaultInstance()));
         Metadata named = new Metadata();
         named.put(Forwarding.HOST, "http://127.0.0.1:1");
 

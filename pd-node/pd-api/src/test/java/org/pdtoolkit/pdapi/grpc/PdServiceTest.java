@@ -179,11 +179,11 @@ class PdServiceTest {
             delimiter = '|',
             textBlock =
                     """
-            COUNT | FIRST_ID | COUNT_ECHOED
-            0     | 1        | 0
-            1     | 1        | 0
-            100   | 100      | 100
-            """)
+                    COUNT | FIRST_ID | COUNT_ECHOED
+                    0     | 1        | 0
+                    1     | 1        | 0
+                    100   | 100      | 100
+                    """)
     void idsAnswerTheLastOfTheBatch(int count, long id, int echoed) {
         AllocIDResponse response =
                 pd.allocID(AllocIDRequest.newBuilder().setHeader(header()).setCount(count).build());
@@ -198,12 +198,12 @@ class PdServiceTest {
             delimiter = '|',
             textBlock =
                     """
-            ERROR        | TEXT
-            TXN_CONFLICT | \
-            [PD:etcd:ErrEtcdTxnConflict]etcd transaction failed, conflicted and rolled back
-            ID_EXHAUSTED | [PD:idalloc:ErrIDExhausted]id exhausted
-            STORE        | etcdserver: request timed out
-            """)
+                    ERROR        | TEXT
+                    TXN_CONFLICT | \
+                    [PD:etcd:ErrEtcdTxnConflict]etcd transaction failed, conflicted and rolled back
+                    ID_EXHAUSTED | [PD:idalloc:ErrIDExhausted]id exhausted
+                    STORE        | etcdserver: request timed out
+                    """)
     void aFailedIdAllocationIsAHeaderErrorWithIdZero(PlacementError error, String text) {
         placement.failure =
                 Optional.of(
@@ -323,10 +323,8 @@ class PdServiceTest {
                 ServingStatus.SERVING,
                 health.check(HealthCheckRequest.getDefaultInstance()).getStatus());
         Status unknown =
-                refused(
-                        () ->
-                                health.check(
-                                        HealthCheckRequest.newBuilder().setService("x").build()));
+                refused(() ->
+                        health.check(HealthCheckRequest.newBuilder().setService("x").build()));
         assertEquals(Status.Code.NOT_FOUND, unknown.getCode());
     }
 

@@ -339,9 +339,9 @@ class DataEndpointsTest {
 
     private static String group(String id, String addresses, int keyspaces, boolean enabled) {
         return """
-                {"id":"%s","addresses":"%s","status":{"assignment_count":%d,"enabled":%s},\
-                "assigned_keyspaces":%d}\
-                """
+        {"id":"%s","addresses":"%s","status":{"assignment_count":%d,"enabled":%s},\
+        "assigned_keyspaces":%d}\
+        """
                 .formatted(id, addresses, keyspaces, enabled, keyspaces);
     }
 
@@ -389,19 +389,19 @@ class DataEndpointsTest {
             quoteCharacter = '\0',
             textBlock =
                     """
-            PATCH | /x/status | {"enabled":true} \
-            | 404 "unknown meta-service group"
-            PATCH | /x/status | {"assignment_count":-1} \
-            | 400 "assignment count must be non-negative"
-            PATCH |           | {"":"a:1"} \
-            | 400 "group ID cannot be empty or whitespace-only"
-            PATCH |           | {"a/b":"a:1"} \
-            | 400 "group ID cannot contain '/'"
-            PATCH |           | {"a":" "} \
-            | 400 "group addresses cannot be empty or whitespace-only"
-            PATCH |           | {"a":"1"," a":"2"} \
-            | 400 "duplicate meta-service group ID after trimming"
-            """)
+                    PATCH | /x/status | {"enabled":true} \
+                    | 404 "unknown meta-service group"
+                    PATCH | /x/status | {"assignment_count":-1} \
+                    | 400 "assignment count must be non-negative"
+                    PATCH |           | {"":"a:1"} \
+                    | 400 "group ID cannot be empty or whitespace-only"
+                    PATCH |           | {"a/b":"a:1"} \
+                    | 400 "group ID cannot contain '/'"
+                    PATCH |           | {"a":" "} \
+                    | 400 "group addresses cannot be empty or whitespace-only"
+                    PATCH |           | {"a":"1"," a":"2"} \
+                    | 400 "duplicate meta-service group ID after trimming"
+                    """)
     void aBadRequestChangesNoGroup(String method, String path, String body, String answer) {
         assertEquals(answer, groups(method, path == null ? "" : path, body));
         assertEquals("200 []", groups("GET", "", ""));

@@ -76,11 +76,8 @@ class LargeListsTest {
     private void report(int number, int replicas) {
         List<Peer> peers =
                 IntStream.range(0, replicas)
-                        .mapToObj(
-                                i ->
-                                        Peer.voter(
-                                                10_000 + 3L * number + i,
-                                                1 + (number + i) % STORES))
+                        .mapToObj(i ->
+                                Peer.voter(10_000 + 3L * number + i, 1 + (number + i) % STORES))
                         .toList();
         long written = 60L * (10_000 + number);
         cluster.submitHeartbeat(

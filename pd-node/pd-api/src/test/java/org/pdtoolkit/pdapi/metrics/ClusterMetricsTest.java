@@ -80,31 +80,31 @@ class ClusterMetricsTest {
             delimiter = '|',
             quoteCharacter = '\'',
             textBlock =
-                    """
-            FIGURE | VALUE
-            pd_cluster_status{engine="tikv",store="1",type="store_up_count"} | 1
-            pd_cluster_status{engine="tikv",store="1",type="store_down_count"} | 0
-            pd_cluster_status{engine="tiflash",store="3",type="store_serving_count"} | 1
-            pd_cluster_status{engine="tikv",store="2",type="storage_size"} | 10737418240
-            pd_cluster_status{engine="tikv",store="2",type="region_count"} | 1
-            pd_scheduler_store_status{address="tikv1",store="1",type="leader_count"} | 1
-            pd_scheduler_store_status{address="tikv1",store="1",type="region_size"} | 64
-            pd_regions_status{type="miss-peer-region-count"} | 1
-            pd_regions_status{type="miss_peer_region_count"} | 1
-            pd_regions_status{type="empty-region-count"} | 0
-            pd_regions_offline_status{type="offline-peer-region-count"} | 0
-            pd_regions_label_level{type="none"} | 1
-            pd_config_status{type="leader-schedule-limit"} | 4
-            pd_config_status{type="enable-makeup-replica"} | 1
-            pd_config_status{type="max-merge-region-keys"} | 540000
-            pd_config_status{type="region-max-size"} | 144
-            pd_cluster_store_limit{store="1",type="add-peer"} | 15
-            pd_scheduler_status{kind="balance-region-scheduler",type="allow"} | 1
-            pd_checker_region_list{type="priority_list"} | 1
-            pd_rule_manager_status{type="rule_count"} | 1
-            pd_scheduling_allowance_status{kind="halt-scheduling"} | 0
-            pd_scheduler_hot_peers_summary{store="tikv",type="exp-byte-rate-read-leader"} | 0
-            """)
+"""
+FIGURE | VALUE
+pd_cluster_status{engine="tikv",store="1",type="store_up_count"} | 1
+pd_cluster_status{engine="tikv",store="1",type="store_down_count"} | 0
+pd_cluster_status{engine="tiflash",store="3",type="store_serving_count"} | 1
+pd_cluster_status{engine="tikv",store="2",type="storage_size"} | 10737418240
+pd_cluster_status{engine="tikv",store="2",type="region_count"} | 1
+pd_scheduler_store_status{address="tikv1",store="1",type="leader_count"} | 1
+pd_scheduler_store_status{address="tikv1",store="1",type="region_size"} | 64
+pd_regions_status{type="miss-peer-region-count"} | 1
+pd_regions_status{type="miss_peer_region_count"} | 1
+pd_regions_status{type="empty-region-count"} | 0
+pd_regions_offline_status{type="offline-peer-region-count"} | 0
+pd_regions_label_level{type="none"} | 1
+pd_config_status{type="leader-schedule-limit"} | 4
+pd_config_status{type="enable-makeup-replica"} | 1
+pd_config_status{type="max-merge-region-keys"} | 540000
+pd_config_status{type="region-max-size"} | 144
+pd_cluster_store_limit{store="1",type="add-peer"} | 15
+pd_scheduler_status{kind="balance-region-scheduler",type="allow"} | 1
+pd_checker_region_list{type="priority_list"} | 1
+pd_rule_manager_status{type="rule_count"} | 1
+pd_scheduling_allowance_status{kind="halt-scheduling"} | 0
+pd_scheduler_hot_peers_summary{store="tikv",type="exp-byte-rate-read-leader"} | 0
+""")
     void dashboardsFindTheStateOfTheCluster(String metric, double value) {
         assertEquals(value, scrape().get(metric));
     }

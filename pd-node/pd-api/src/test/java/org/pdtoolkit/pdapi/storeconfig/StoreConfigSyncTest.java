@@ -281,19 +281,19 @@ class StoreConfigSyncTest {
             delimiter = '|',
             textBlock =
                     """
-            "384MiB"    | "0KiB"
-            "256MiB"    | "-1MiB"
-            "256MiB"    | "8192PiB"
-            "384MiB"    | "2PiB"
-            "384MiB"    | "NaN"
-            "384MiB"    | 384
-            3840000     | -1
-            2560000     | 1e300
-            2560000     | 18446744073709551615
-            true        | "yes"
-            coprocessor | other
-            {"log"      | <html>
-            """)
+                    "384MiB"    | "0KiB"
+                    "256MiB"    | "-1MiB"
+                    "256MiB"    | "8192PiB"
+                    "384MiB"    | "2PiB"
+                    "384MiB"    | "NaN"
+                    "384MiB"    | 384
+                    3840000     | -1
+                    2560000     | 1e300
+                    2560000     | 18446744073709551615
+                    true        | "yes"
+                    coprocessor | other
+                    {"log"      | <html>
+                    """)
     void anInvalidValueIsNeitherStoredNorApplied(String valid, String invalid) throws IOException {
         String config = TIKV.replace(valid, invalid);
         store(1, responding(() -> config));

@@ -69,11 +69,10 @@ record RecordBatch(Map<String, Optional<Bytes>> writes) {
         ByteBuffer out =
                 ByteBuffer.allocate(
                         writes.entrySet().stream().mapToInt(RecordBatch::encodedSize).sum());
-        writes.forEach(
-                (path, value) -> {
-                    put(out, Bytes.utf8(path));
-                    value.ifPresentOrElse(present -> put(out, present), () -> out.putInt(DELETED));
-                });
+        writes.forEach((path, value) -> {
+            put(out, Bytes.utf8(path));
+            value.ifPresentOrElse(present -> put(out, present), () -> out.putInt(DELETED));
+        });
         return deflate(out.array());
     }
 

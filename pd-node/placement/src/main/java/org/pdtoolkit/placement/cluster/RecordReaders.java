@@ -71,11 +71,10 @@ public final class RecordReaders {
         return readers.stream()
                 .flatMap(reader -> reader.paths().stream())
                 .distinct()
-                .map(
-                        path ->
-                                isPrefix(path)
-                                        ? KeyRange.prefix(keys.of(path))
-                                        : KeyRange.single(keys.of(path)))
+                .map(path ->
+                        isPrefix(path)
+                                ? KeyRange.prefix(keys.of(path))
+                                : KeyRange.single(keys.of(path)))
                 .toList();
     }
 

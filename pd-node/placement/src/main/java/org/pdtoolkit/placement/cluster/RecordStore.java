@@ -90,14 +90,13 @@ final class RecordStore {
      * writes. Calls {@code done} with null on success, or with the error message.
      */
     void load(Consumer<String> done) {
-        read(
-                failure -> {
-                    if (failure == null) {
-                        writeMissing(done);
-                    } else {
-                        done.accept(failure);
-                    }
-                });
+        read(failure -> {
+            if (failure == null) {
+                writeMissing(done);
+            } else {
+                done.accept(failure);
+            }
+        });
     }
 
     private void writeMissing(Consumer<String> done) {
@@ -258,14 +257,13 @@ final class RecordStore {
     void tick() {
         if (doubtful && !busy) {
             busy = true;
-            writer.fence(
-                    fenced -> {
-                        if (fenced && !closed) {
-                            read(failure -> {});
-                        } else {
-                            proceed(false);
-                        }
-                    });
+            writer.fence(fenced -> {
+                if (fenced && !closed) {
+                    read(failure -> {});
+                } else {
+                    proceed(false);
+                }
+            });
         }
     }
 

@@ -133,11 +133,10 @@ final class RecordWriter {
     /** Converts record writes to KV put and delete operations. */
     List<Op> ops(Map<String, Optional<Bytes>> writes) {
         List<Op> ops = new ArrayList<>();
-        writes.forEach(
-                (path, value) -> {
-                    Bytes key = keys.of(path);
-                    ops.add(value.isPresent() ? Op.Put.of(key, value.get()) : Op.Delete.of(key));
-                });
+        writes.forEach((path, value) -> {
+            Bytes key = keys.of(path);
+            ops.add(value.isPresent() ? Op.Put.of(key, value.get()) : Op.Delete.of(key));
+        });
         return ops;
     }
 

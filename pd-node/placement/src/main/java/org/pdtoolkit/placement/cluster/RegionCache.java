@@ -189,19 +189,18 @@ final class RegionCache {
     private void build(List<Batch> batches) {
         building = batches;
         RegionReader base = published;
-        builders.execute(
-                () -> {
-                    Outcome outcome = new Outcome(batches.get(0).source());
-                    RegionIndex built = null;
-                    try {
-                        List<Region> all = new ArrayList<>();
-                        batches.forEach(batch -> all.addAll(batch.regions()));
-                        built = outcome.source.addAll(base, all, outcome, builders);
-                    } finally {
-                        RegionIndex result = built;
-                        owner.execute(() -> onBuilt(batches, base, result, outcome));
-                    }
-                });
+        builders.execute(() -> {
+            Outcome outcome = new Outcome(batches.get(0).source());
+            RegionIndex built = null;
+            try {
+                List<Region> all = new ArrayList<>();
+                batches.forEach(batch -> all.addAll(batch.regions()));
+                built = outcome.source.addAll(base, all, outcome, builders);
+            } finally {
+                RegionIndex result = built;
+                owner.execute(() -> onBuilt(batches, base, result, outcome));
+            }
+        });
     }
 
     /** Takes over a new index. {@code built} is null if the builder has thrown an exception. */

@@ -149,15 +149,14 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     @Override
     public void startTerm(LeaderTerm term, Consumer<String> done) {
         electedTerm = term;
-        owner.execute(
-                () -> {
-                    activeTerm = term;
-                    cache.dropSynced();
-                    readRecordsEarly();
-                    CompletableFuture<Void> unused =
-                            restored.thenCompose(none -> lastBatch)
-                                    .thenRun(() -> owner.execute(() -> begin(term, done)));
-                });
+        owner.execute(() -> {
+            activeTerm = term;
+            cache.dropSynced();
+            readRecordsEarly();
+            CompletableFuture<Void> unused =
+                    restored.thenCompose(none -> lastBatch)
+                            .thenRun(() -> owner.execute(() -> begin(term, done)));
+        });
     }
 
     /** Returns whether all regions from this member's disk have been added. Thread-safe. */
@@ -203,11 +202,10 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     @Override
     public void endTerm() {
         electedTerm = null;
-        owner.execute(
-                () -> {
-                    activeTerm = null;
-                    end();
-                });
+        owner.execute(() -> {
+            activeTerm = null;
+            end();
+        });
     }
 
     /**
@@ -230,11 +228,10 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
      * @param then receives the regions on the "regions" thread
      */
     public void adopt(CompletableFuture<RegionIndex> carried, Consumer<RegionReader> then) {
-        owner.execute(
-                () -> {
-                    cache.replace(carried.join());
-                    then.accept(regions());
-                });
+        owner.execute(() -> {
+            cache.replace(carried.join());
+            then.accept(regions());
+        });
     }
 
     /**
@@ -259,14 +256,13 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
 
     private CompletionStage<Void> sync(List<Region> leaders, Runnable then) {
         CompletableFuture<Void> room = new CompletableFuture<>();
-        owner.execute(
-                () -> {
-                    if (activeTerm == null) {
-                        cache.addSynced(leaders, then, room);
-                    } else {
-                        room.complete(null);
-                    }
-                });
+        owner.execute(() -> {
+            if (activeTerm == null) {
+                cache.addSynced(leaders, then, room);
+            } else {
+                room.complete(null);
+            }
+        });
         return room;
     }
 
@@ -283,18 +279,17 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
         listener.onStart(begun);
         RecordStore opened = recordStore(term, begun);
         ledger = opened;
-        opened.load(
-                failure -> {
-                    if (ledger != opened) {
-                        return;
-                    }
-                    if (failure == null) {
-                        scheduling = begun;
-                        early = null;
-                        cache.publish();
-                    }
-                    done.accept(failure);
-                });
+        opened.load(failure -> {
+            if (ledger != opened) {
+                return;
+            }
+            if (failure == null) {
+                scheduling = begun;
+                early = null;
+                cache.publish();
+            }
+            done.accept(failure);
+        });
     }
 
     private void end() {
@@ -356,14 +351,13 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
 
     @Override
     public <T> CompletableFuture<T> query(Function<Scheduling, T> question) {
-        return whileRunning(
-                answer -> {
-                    try {
-                        answer.complete(question.apply(scheduling));
-                    } catch (RuntimeException | StackOverflowError e) {
-                        answer.completeExceptionally(e);
-                    }
-                });
+        return whileRunning(answer -> {
+            try {
+                answer.complete(question.apply(scheduling));
+            } catch (RuntimeException | StackOverflowError e) {
+                answer.completeExceptionally(e);
+            }
+        });
     }
 
     @Override
@@ -378,14 +372,13 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
 
     private <T> CompletableFuture<T> whileRunning(Consumer<CompletableFuture<T>> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        owner.execute(
-                () -> {
-                    if (scheduling == null) {
-                        answer.completeExceptionally(notRunning());
-                    } else {
-                        request.accept(answer);
-                    }
-                });
+        owner.execute(() -> {
+            if (scheduling == null) {
+                answer.completeExceptionally(notRunning());
+            } else {
+                request.accept(answer);
+            }
+        });
         return answer;
     }
 
@@ -412,28 +405,26 @@ public final class RunningCluster implements LeaderService, PdScheduling, PdRegi
     @Override
     public CompletableFuture<Boolean> removeRegion(long id, boolean onDisk) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        owner.execute(
-                () -> {
-                    Region known = cache.index().remove(id);
-                    cache.publish();
-                    if (known != null && onDisk) {
-                        listener.onRegionRemoved(known);
-                    }
-                    answer.complete(known != null);
-                });
+        owner.execute(() -> {
+            Region known = cache.index().remove(id);
+            cache.publish();
+            if (known != null && onDisk) {
+                listener.onRegionRemoved(known);
+            }
+            answer.complete(known != null);
+        });
         return answer;
     }
 
     @Override
     public CompletableFuture<Void> removeAllRegions() {
         CompletableFuture<Void> answer = new CompletableFuture<>();
-        owner.execute(
-                () -> {
-                    RegionIndex regions = cache.index();
-                    regions.scan(KeySpan.ALL, 0).forEach(region -> regions.remove(region.id()));
-                    cache.publish();
-                    answer.complete(null);
-                });
+        owner.execute(() -> {
+            RegionIndex regions = cache.index();
+            regions.scan(KeySpan.ALL, 0).forEach(region -> regions.remove(region.id()));
+            cache.publish();
+            answer.complete(null);
+        });
         return answer;
     }
 

@@ -90,15 +90,13 @@ final class Allocators {
     }
 
     private <T> CompletableFuture<T> stillServing(CompletableFuture<T> answer) {
-        return answer.thenApply(
-                result -> {
-                    if (!serving.getAsBoolean()) {
-                        throw new PlacementException(
-                                PlacementError.NOT_LEADER_ANYMORE,
-                                "leadership expired during the request");
-                    }
-                    return result;
-                });
+        return answer.thenApply(result -> {
+            if (!serving.getAsBoolean()) {
+                throw new PlacementException(
+                        PlacementError.NOT_LEADER_ANYMORE, "leadership expired during the request");
+            }
+            return result;
+        });
     }
 
     private CompletableFuture<Registration> registerWithLeader(String datacentre) {
@@ -117,13 +115,12 @@ final class Allocators {
         }
         return member(memberId)
                 .map(member -> onOwner(peers.syncMaxTimestamp(member, timestamp)))
-                .orElseGet(
-                        () ->
-                                failed(
-                                        PlacementError.TSO_NOT_AGREED,
-                                        "cannot synchronize with a Local TSO"
-                                                + " allocator: the member that runs it is not in"
-                                                + " the member list"));
+                .orElseGet(() ->
+                        failed(
+                                PlacementError.TSO_NOT_AGREED,
+                                "cannot synchronize with a Local TSO"
+                                        + " allocator: the member that runs it is not in"
+                                        + " the member list"));
     }
 
     private Optional<Member> member(long id) {
@@ -139,16 +136,14 @@ final class Allocators {
     private <T> CompletableFuture<T> onOwner(CompletableFuture<T> call) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         var unused =
-                call.whenComplete(
-                        (result, failure) ->
-                                owner.execute(
-                                        () -> {
-                                            if (failure == null) {
-                                                answer.complete(result);
-                                            } else {
-                                                answer.completeExceptionally(failure);
-                                            }
-                                        }));
+                call.whenComplete((result, failure) ->
+                        owner.execute(() -> {
+                            if (failure == null) {
+                                answer.complete(result);
+                            } else {
+                                answer.completeExceptionally(failure);
+                            }
+                        }));
         return answer;
     }
 }

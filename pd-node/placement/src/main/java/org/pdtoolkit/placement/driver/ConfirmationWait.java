@@ -44,11 +44,10 @@ final class ConfirmationWait {
         }
         CompletableFuture<Void> confirmed = new CompletableFuture<>();
         CompletableFuture<T> result = confirmed.thenCompose(unused -> request.get());
-        owner.execute(
-                () -> {
-                    waiters.add(new Waiter(term, time.monotonicNanos(), confirmed));
-                    poll();
-                });
+        owner.execute(() -> {
+            waiters.add(new Waiter(term, time.monotonicNanos(), confirmed));
+            poll();
+        });
         return result;
     }
 

@@ -163,12 +163,11 @@ public final class PlacementDriver
 
     /** Starts loading the cluster id, followed by leader election. Call only once. */
     public void start() {
-        owner.execute(
-                () -> {
-                    if (!stopped) {
-                        identity.start();
-                    }
-                });
+        owner.execute(() -> {
+            if (!stopped) {
+                identity.start();
+            }
+        });
     }
 
     /** Runs periodic work. Called on the "cluster" thread about every 10 ms. */
@@ -197,14 +196,13 @@ public final class PlacementDriver
                     confirmation.poll();
                     done.complete(null);
                 };
-        owner.execute(
-                () -> {
-                    if (services == null) {
-                        end.run();
-                    } else {
-                        CompletableFuture<Void> unused = services.stop().thenRun(end);
-                    }
-                });
+        owner.execute(() -> {
+            if (services == null) {
+                end.run();
+            } else {
+                CompletableFuture<Void> unused = services.stop().thenRun(end);
+            }
+        });
         return done;
     }
 
@@ -446,11 +444,10 @@ public final class PlacementDriver
 
     @Override
     public CompletableFuture<Void> transferAllocator(String datacentre, String memberName) {
-        return onOwner(
-                current ->
-                        memberNamed(memberName)
-                                .map(member -> current.allocators.transfer(datacentre, member))
-                                .orElseGet(() -> memberNotFound(memberName)));
+        return onOwner(current ->
+                memberNamed(memberName)
+                        .map(member -> current.allocators.transfer(datacentre, member))
+                        .orElseGet(() -> memberNotFound(memberName)));
     }
 
     @Override
@@ -524,14 +521,11 @@ public final class PlacementDriver
 
     @Override
     public CompletableFuture<Void> setLeaderPriority(String memberName, int priority) {
-        return whileServing(
-                current ->
-                        memberNamed(memberName)
-                                .map(
-                                        member ->
-                                                current.priorities.set(
-                                                        current.served(), member.id(), priority))
-                                .orElseGet(() -> memberNotFound(memberName)));
+        return whileServing(current ->
+                memberNamed(memberName)
+                        .map(member ->
+                                current.priorities.set(current.served(), member.id(), priority))
+                        .orElseGet(() -> memberNotFound(memberName)));
     }
 
     @Override
@@ -541,34 +535,32 @@ public final class PlacementDriver
 
     @Override
     public CompletableFuture<Void> transferLeader(String memberName) {
-        return onOwner(
-                current -> {
-                    Optional<Member> target = memberNamed(memberName);
-                    if (target.isEmpty()) {
-                        return memberNotFound(memberName);
-                    }
-                    if (!consensus.leading()) {
-                        return failed(PlacementError.NOT_LEADER, "not leader");
-                    }
-                    if (target.get().id() == consensus.memberId()) {
-                        return CompletableFuture.completedFuture(null);
-                    }
-                    return current.handover.transferTo(target.get().id(), "transfer requested");
-                });
+        return onOwner(current -> {
+            Optional<Member> target = memberNamed(memberName);
+            if (target.isEmpty()) {
+                return memberNotFound(memberName);
+            }
+            if (!consensus.leading()) {
+                return failed(PlacementError.NOT_LEADER, "not leader");
+            }
+            if (target.get().id() == consensus.memberId()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return current.handover.transferTo(target.get().id(), "transfer requested");
+        });
     }
 
     @Override
     public CompletableFuture<Void> resignLeader() {
-        return onOwner(
-                current -> {
-                    if (!consensus.leading()) {
-                        return failed(PlacementError.NOT_LEADER, "not leader");
-                    }
-                    if (consensus.members().size() == 1) {
-                        return CompletableFuture.completedFuture(null);
-                    }
-                    return current.handover.resign();
-                });
+        return onOwner(current -> {
+            if (!consensus.leading()) {
+                return failed(PlacementError.NOT_LEADER, "not leader");
+            }
+            if (consensus.members().size() == 1) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return current.handover.resign();
+        });
     }
 
     @Override
@@ -589,10 +581,8 @@ public final class PlacementDriver
     @Override
     public CompletableFuture<OpResult.Range> read(Op.Range range) {
         return store.range(range)
-                .exceptionallyCompose(
-                        failure ->
-                                CompletableFuture.failedFuture(
-                                        PlacementException.ofStore(failure)));
+                .exceptionallyCompose(failure ->
+                        CompletableFuture.failedFuture(PlacementException.ofStore(failure)));
     }
 
     @Override
@@ -634,25 +624,23 @@ public final class PlacementDriver
     /** Runs {@code request} on the "cluster" thread and forwards its result. */
     private <T> CompletableFuture<T> onOwner(Function<Services, CompletableFuture<T>> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        owner.execute(
-                () -> {
-                    Services current = services;
-                    CompletableFuture<T> outcome =
-                            current == null || stopped
-                                    ? failed(
-                                            PlacementError.NOT_LEADER,
-                                            "this member is starting or shutting down")
-                                    : request.apply(current);
-                    var unused =
-                            outcome.whenComplete(
-                                    (result, failure) -> {
-                                        if (failure == null) {
-                                            answer.complete(result);
-                                        } else {
-                                            answer.completeExceptionally(failure);
-                                        }
-                                    });
-                });
+        owner.execute(() -> {
+            Services current = services;
+            CompletableFuture<T> outcome =
+                    current == null || stopped
+                            ? failed(
+                                    PlacementError.NOT_LEADER,
+                                    "this member is starting or shutting down")
+                            : request.apply(current);
+            var unused =
+                    outcome.whenComplete((result, failure) -> {
+                        if (failure == null) {
+                            answer.complete(result);
+                        } else {
+                            answer.completeExceptionally(failure);
+                        }
+                    });
+        });
         return answer;
     }
 }

@@ -188,14 +188,12 @@ final class RecoveryStep {
                             : Compare.modRevision(key, pair.modRevision()));
         }
         List<Op> writes = new ArrayList<>();
-        limits.forEach(
-                (key, limit) -> {
-                    // Leave an invalid limit as it is: its allocator refuses to start.
-                    if (!records.containsKey(key)
-                            || records.get(key).value().size() == Long.BYTES) {
-                        writes.add(Op.Put.of(key, Bytes.ofLong(limit)));
-                    }
-                });
+        limits.forEach((key, limit) -> {
+            // Leave an invalid limit as it is: its allocator refuses to start.
+            if (!records.containsKey(key) || records.get(key).value().size() == Long.BYTES) {
+                writes.add(Op.Put.of(key, Bytes.ofLong(limit)));
+            }
+        });
         writes.add(Op.Put.of(keys.of(KeyPath.RECOVERED), recovery.encode()));
         writes.add(Op.Delete.of(keys.of(KeyPath.RECOVERY_PENDING)));
         return Op.Txn.when(unchanged, writes);

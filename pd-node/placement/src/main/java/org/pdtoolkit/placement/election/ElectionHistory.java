@@ -172,7 +172,7 @@ public final class ElectionHistory implements EventSink {
     }
 
     private static boolean endsWithTransfer(List<VoteRound> rounds) {
-        return !rounds.isEmpty() && rounds.get(rounds.size() - 1).kind() == VoteRound.Kind.TRANSFER;
+        return !rounds.isEmpty() && rounds.getLast().kind() == VoteRound.Kind.TRANSFER;
     }
 
     private static long millis(long nanos) {
@@ -198,7 +198,7 @@ public final class ElectionHistory implements EventSink {
         records.removeIf(pair -> pair.key().equals(keys.leaderTransfer()));
         Election told = record;
         if (records.size() < found.size()) {
-            String[] order = found.get(found.size() - 1).value().toUtf8().split("\t", 2);
+            String[] order = found.getLast().value().toUtf8().split("\t", 2);
             if (order[0].equals(Long.toUnsignedString(consensus.memberId()))) {
                 told = record.with(HANDED_OVER + order[order.length - 1], record.voting());
             } else if (order[0].equals(STOPPED)

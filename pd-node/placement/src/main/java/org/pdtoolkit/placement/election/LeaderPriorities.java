@@ -103,13 +103,12 @@ public final class LeaderPriorities {
         unconfirmed = 0;
         if (consensus.leading() && consensus.members().size() > 1) {
             checking = true;
-            withElections(
-                    elections -> {
-                        checking = false;
-                        if (elections.isPresent() && consensus.leading() && !handover.isBusy()) {
-                            transferToBest(elections.get(), previous);
-                        }
-                    });
+            withElections(elections -> {
+                checking = false;
+                if (elections.isPresent() && consensus.leading() && !handover.isBusy()) {
+                    transferToBest(elections.get(), previous);
+                }
+            });
         }
     }
 
@@ -144,16 +143,13 @@ public final class LeaderPriorities {
 
     /** Loads the priorities, and passes on the election history; empty if a read has failed. */
     private void withElections(Consumer<Optional<List<Election>>> then) {
-        load(
-                loaded -> {
-                    CompletableFuture<List<Election>> unused =
-                            history.last()
-                                    .whenComplete(
-                                            (elections, failure) ->
-                                                    then.accept(
-                                                            Optional.ofNullable(elections)
-                                                                    .filter(all -> loaded)));
-                });
+        load(loaded -> {
+            CompletableFuture<List<Election>> unused =
+                    history.last()
+                            .whenComplete((elections, failure) ->
+                                    then.accept(
+                                            Optional.ofNullable(elections).filter(all -> loaded)));
+        });
     }
 
     private Succession.Candidate assess(Member member, List<Election> elections) {
@@ -174,24 +170,19 @@ public final class LeaderPriorities {
     /** Returns the state of the other members. Meaningful only on the Raft leader. */
     public CompletableFuture<Succession> succession() {
         CompletableFuture<Succession> answer = new CompletableFuture<>();
-        withElections(
-                elections -> {
-                    List<Member> ranked = new ArrayList<>(successors.ranking());
-                    ranked.addAll(consensus.members());
-                    answer.complete(
-                            new Succession(
-                                    successors.priorityOf(consensus.memberId()),
-                                    ranked.stream()
-                                            .distinct()
-                                            .filter(other -> other.id() != consensus.memberId())
-                                            .map(
-                                                    other ->
-                                                            assess(
-                                                                    other,
-                                                                    elections.orElse(List.of())))
-                                            .toList(),
-                                    millisUntil(nextCheckNanos)));
-                });
+        withElections(elections -> {
+            List<Member> ranked = new ArrayList<>(successors.ranking());
+            ranked.addAll(consensus.members());
+            answer.complete(
+                    new Succession(
+                            successors.priorityOf(consensus.memberId()),
+                            ranked.stream()
+                                    .distinct()
+                                    .filter(other -> other.id() != consensus.memberId())
+                                    .map(other -> assess(other, elections.orElse(List.of())))
+                                    .toList(),
+                            millisUntil(nextCheckNanos)));
+        });
         return answer;
     }
 
@@ -220,14 +211,13 @@ public final class LeaderPriorities {
         // Ignore the derived future: a failed transfer is already reported as an event.
         CompletableFuture<Void> unused =
                 handover.transferTo(best.id(), reason)
-                        .whenComplete(
-                                (none, failure) -> {
-                                    if (failure != null) {
-                                        nextCheckNanos =
-                                                time.monotonicNanos()
-                                                        + CHECKS_SKIPPED_AFTER_FAILURE * checkNanos;
-                                    }
-                                });
+                        .whenComplete((none, failure) -> {
+                            if (failure != null) {
+                                nextCheckNanos =
+                                        time.monotonicNanos()
+                                                + CHECKS_SKIPPED_AFTER_FAILURE * checkNanos;
+                            }
+                        });
     }
 
     /** Parses a priority, a signed decimal string. Returns 0 if it is absent or invalid. */

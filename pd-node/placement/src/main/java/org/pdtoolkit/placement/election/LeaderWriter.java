@@ -65,16 +65,15 @@ public final class LeaderWriter {
      */
     public CompletableFuture<OpResult.Txn> commit(List<Compare> fence, List<Op> writes) {
         return txn(Op.Txn.when(fence, writes))
-                .handle(
-                        (result, failure) -> {
-                            if (failure != null) {
-                                throw PlacementException.ofStore(failure);
-                            }
-                            if (!result.succeeded()) {
-                                throw steppedDown();
-                            }
-                            return result;
-                        });
+                .handle((result, failure) -> {
+                    if (failure != null) {
+                        throw PlacementException.ofStore(failure);
+                    }
+                    if (!result.succeeded()) {
+                        throw steppedDown();
+                    }
+                    return result;
+                });
     }
 
     /**

@@ -114,15 +114,13 @@ public final class OwnerThreadKv {
         CompletableFuture<?> unused =
                 new LeaderWriter(kv, term)
                         .commit(fence, writes)
-                        .whenComplete(
-                                (result, failure) -> {
-                                    PlacementException error =
-                                            failure == null
-                                                    ? null
-                                                    : (PlacementException)
-                                                            KvException.unwrapped(failure);
-                                    owner.execute(() -> then.accept(error));
-                                });
+                        .whenComplete((result, failure) -> {
+                            PlacementException error =
+                                    failure == null
+                                            ? null
+                                            : (PlacementException) KvException.unwrapped(failure);
+                            owner.execute(() -> then.accept(error));
+                        });
     }
 
     /**
@@ -184,9 +182,8 @@ public final class OwnerThreadKv {
         // Ignore the derived future: if the callback throws, it does so on the executor's thread,
         // which handles the exception.
         var unused =
-                call.whenComplete(
-                        (result, failure) ->
-                                owner.execute(() -> then.accept(result, toKvException(failure))));
+                call.whenComplete((result, failure) ->
+                        owner.execute(() -> then.accept(result, toKvException(failure))));
     }
 
     private static KvException toKvException(Throwable failure) {

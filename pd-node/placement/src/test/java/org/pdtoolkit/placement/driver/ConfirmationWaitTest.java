@@ -93,13 +93,11 @@ class ConfirmationWaitTest {
     }
 
     private void assertRefused() {
-        requests.forEach(
-                (name, request) -> {
-                    Throwable cause =
-                            assertThrows(CompletionException.class, request::join, name).getCause();
-                    assertEquals(
-                            PlacementError.NOT_LEADER, ((PlacementException) cause).error(), name);
-                });
+        requests.forEach((name, request) -> {
+            Throwable cause =
+                    assertThrows(CompletionException.class, request::join, name).getCause();
+            assertEquals(PlacementError.NOT_LEADER, ((PlacementException) cause).error(), name);
+        });
         assertNull(cluster.store.get(KEY));
     }
 }

@@ -117,15 +117,12 @@ class LocalFaultsTest {
             cluster.run(seconds * World.SECOND);
             heal();
             Map<String, Long> before = new HashMap<>(answered);
-            cluster.await(
-                    () ->
-                            answered.size() == DATACENTRES.size() + 1
-                                    && answered.entrySet().stream()
-                                            .allMatch(
-                                                    each ->
-                                                            each.getValue()
-                                                                    > before.getOrDefault(
-                                                                            each.getKey(), 0L)));
+            cluster.await(() ->
+                    answered.size() == DATACENTRES.size() + 1
+                            && answered.entrySet().stream()
+                                    .allMatch(each ->
+                                            each.getValue()
+                                                    > before.getOrDefault(each.getKey(), 0L)));
             check(true, "");
         }
 
@@ -237,11 +234,9 @@ class LocalFaultsTest {
                     String datacentre = DATACENTRES.get(world.random.nextInt(3));
                     if (up(node)) {
                         var unused =
-                                node.call(
-                                        () ->
-                                                node.driver()
-                                                        .transferAllocator(
-                                                                datacentre, anyNode().name));
+                                node.call(() ->
+                                        node.driver()
+                                                .transferAllocator(datacentre, anyNode().name));
                     }
                 }
             }

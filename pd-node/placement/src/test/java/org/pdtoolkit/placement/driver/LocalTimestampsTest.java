@@ -49,11 +49,9 @@ class LocalTimestampsTest {
     }
 
     private void awaitAll() {
-        cluster.await(
-                () ->
-                        cluster.servingNode().isPresent()
-                                && DATACENTRES.stream()
-                                        .allMatch(each -> allocator(each).isPresent()));
+        cluster.await(() ->
+                cluster.servingNode().isPresent()
+                        && DATACENTRES.stream().allMatch(each -> allocator(each).isPresent()));
     }
 
     private long local(String datacentre) {
@@ -78,11 +76,8 @@ class LocalTimestampsTest {
         PdDatacentres any = cluster.node(1).driver();
         assertEquals(List.of("dc-1", "dc-2", "dc-3"), List.copyOf(any.allocators().keySet()));
         any.allocators()
-                .forEach(
-                        (name, leader) ->
-                                assertEquals(
-                                        allocator(name).map(node -> node.id),
-                                        leader.map(Member::id)));
+                .forEach((name, leader) ->
+                        assertEquals(allocator(name).map(node -> node.id), leader.map(Member::id)));
         assertEquals("dc-2", any.locations().get(4L));
     }
 
@@ -274,14 +269,13 @@ class LocalTimestampsTest {
         long before = global(1);
         dead.crash();
         long took =
-                cluster.await(
-                        () -> {
-                            try {
-                                return global(1) > before;
-                            } catch (RuntimeException notYet) {
-                                return false;
-                            }
-                        });
+                cluster.await(() -> {
+                    try {
+                        return global(1) > before;
+                    } catch (RuntimeException notYet) {
+                        return false;
+                    }
+                });
         assertTrue(took < 5 * World.SECOND, "took " + took);
     }
 

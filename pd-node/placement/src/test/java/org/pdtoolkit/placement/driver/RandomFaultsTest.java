@@ -158,20 +158,17 @@ class RandomFaultsTest {
             int count = (int) world.between(0, 1500);
             var unused =
                     node.call(() -> node.driver().allocateIds(count))
-                            .thenAccept(
-                                    last -> {
-                                        long first = last - Math.max(1, count) + 1;
-                                        check(first > 0, "id 0");
-                                        checkUnique(ids, first, last);
-                                    })
-                            .whenComplete(
-                                    (none, failure) -> {
-                                        if (failure != null
-                                                && failure.getCause()
-                                                        instanceof AssertionError broken) {
-                                            violations.add(broken);
-                                        }
-                                    });
+                            .thenAccept(last -> {
+                                long first = last - Math.max(1, count) + 1;
+                                check(first > 0, "id 0");
+                                checkUnique(ids, first, last);
+                            })
+                            .whenComplete((none, failure) -> {
+                                if (failure != null
+                                        && failure.getCause() instanceof AssertionError broken) {
+                                    violations.add(broken);
+                                }
+                            });
         }
 
         final List<AssertionError> violations = new ArrayList<>();

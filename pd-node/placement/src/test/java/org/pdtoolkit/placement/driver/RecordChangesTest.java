@@ -85,11 +85,10 @@ class RecordChangesTest {
     }
 
     private Map<String, Integer> stored() {
-        return count(
-                path -> {
-                    KeyValue pair = cluster.store.get(cluster.keys().of(path));
-                    return pair == null ? null : pair.value();
-                });
+        return count(path -> {
+            KeyValue pair = cluster.store.get(cluster.keys().of(path));
+            return pair == null ? null : pair.value();
+        });
     }
 
     private static Map<String, Integer> loaded(SimNode node) {

@@ -57,11 +57,10 @@ class RecoveryStepTest {
                                 RecoveryMargins.DEFAULT.encode()));
             }
             long least = cluster.node(1).wall() + RecoveryPlan.LEAD_MILLIS;
-            cluster.world.afterEach(
-                    () ->
-                            assertFalse(
-                                    cluster.store.get(RECOVERED) == null
-                                            && cluster.store.get(KEYS.leader()) != null));
+            cluster.world.afterEach(() ->
+                    assertFalse(
+                            cluster.store.get(RECOVERED) == null
+                                    && cluster.store.get(KEYS.leader()) != null));
             cluster.nodes.forEach(node -> node.chaos = 1);
             // Crash between skipping the revisions and raising the limits.
             cluster.await(() -> cluster.store.revision() > 1L << 50);

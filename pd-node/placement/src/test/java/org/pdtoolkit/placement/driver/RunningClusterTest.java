@@ -73,11 +73,10 @@ class RunningClusterTest {
     private static CompletableFuture<String> put(SimNode node, long id, String address) {
         return node.regions()
                 .cluster
-                .change(
-                        state ->
-                                new Change.Writes()
-                                        .put(KeyPath.storePath(id), SimRegions.record(address))
-                                        .then(after -> address(after, id)));
+                .change(state ->
+                        new Change.Writes()
+                                .put(KeyPath.storePath(id), SimRegions.record(address))
+                                .then(after -> address(after, id)));
     }
 
     private SimNode failOver() {
@@ -133,13 +132,12 @@ class RunningClusterTest {
         CompletableFuture<String> second =
                 leader.regions()
                         .cluster
-                        .change(
-                                state -> {
-                                    if ("a".equals(address(state, 2))) {
-                                        throw new IllegalStateException("taken");
-                                    }
-                                    return Change.none("free");
-                                });
+                        .change(state -> {
+                            if ("a".equals(address(state, 2))) {
+                                throw new IllegalStateException("taken");
+                            }
+                            return Change.none("free");
+                        });
         assertEquals("a", join(first));
         var thrown = assertThrows(CompletionException.class, () -> join(second));
         assertEquals("taken", thrown.getCause().getMessage());
@@ -153,11 +151,8 @@ class RunningClusterTest {
         join(
                 leader.regions()
                         .cluster
-                        .change(
-                                s ->
-                                        new Change.Writes()
-                                                .delete(KeyPath.storePath(2))
-                                                .returning(true)));
+                        .change(s ->
+                                new Change.Writes().delete(KeyPath.storePath(2)).returning(true)));
         assertNull(address(leader, 2));
         assertNull(cluster.store.get(cluster.keys().store(2)));
     }
@@ -281,19 +276,18 @@ class RunningClusterTest {
                 join(
                         leader.regions()
                                 .cluster
-                                .query(
-                                        state -> {
-                                            state.storeHeartbeat(1, StoreStats.NONE);
-                                            state.storeHeartbeat(2, StoreStats.NONE);
-                                            return state.operators()
-                                                    .add(
-                                                            OperatorFactory.removePeer(
-                                                                    state.cluster(),
-                                                                    region,
-                                                                    "test",
-                                                                    1,
-                                                                    OperatorKind.ADMIN));
-                                        }));
+                                .query(state -> {
+                                    state.storeHeartbeat(1, StoreStats.NONE);
+                                    state.storeHeartbeat(2, StoreStats.NONE);
+                                    return state.operators()
+                                            .add(
+                                                    OperatorFactory.removePeer(
+                                                            state.cluster(),
+                                                            region,
+                                                            "test",
+                                                            1,
+                                                            OperatorKind.ADMIN));
+                                }));
         assertTrue(added);
         List<Command> commands = leader.regions().commands;
         cluster.await(() -> commands.size() == 1);

@@ -187,10 +187,9 @@ class TimestampsTest {
         assertTrue(cluster.savedMillis() <= before + 60_000 + 5_000, "saved no more than 5 s off");
         assertTrue(
                 leader.events.stream()
-                        .anyMatch(
-                                event ->
-                                        event instanceof PlacementEvent.ClockJump jump
-                                                && Math.abs(jump.jumpMillis() - HOUR_MILLIS) < 10));
+                        .anyMatch(event ->
+                                event instanceof PlacementEvent.ClockJump jump
+                                        && Math.abs(jump.jumpMillis() - HOUR_MILLIS) < 10));
     }
 
     @Test
@@ -534,10 +533,8 @@ class TimestampsTest {
         SimNode leader = cluster.node(1);
         cluster.run(SECOND);
         leader.refuseWrites = true;
-        cluster.await(
-                () ->
-                        leader.events.contains(
-                                new PlacementEvent.SteppedDown(StepDownReason.WINDOW_LOST)));
+        cluster.await(() ->
+                leader.events.contains(new PlacementEvent.SteppedDown(StepDownReason.WINDOW_LOST)));
         assertFalse(leader.serving());
         leader.refuseWrites = false;
         cluster.await(leader::serving);
@@ -550,10 +547,9 @@ class TimestampsTest {
         cluster.run(SECOND);
         // Overwrite the leader key's value, as an administrator could with etcdctl.
         cluster.store.apply(Op.Put.of(cluster.keys().leader(), Bytes.utf8("member 9")));
-        cluster.await(
-                () ->
-                        leader.events.contains(
-                                new PlacementEvent.SteppedDown(StepDownReason.LEADER_KEY_LOST)));
+        cluster.await(() ->
+                leader.events.contains(
+                        new PlacementEvent.SteppedDown(StepDownReason.LEADER_KEY_LOST)));
         cluster.await(leader::serving);
         assertEquals(SimNode.memberValue(1), cluster.leaderPair().value());
     }
@@ -564,10 +560,9 @@ class TimestampsTest {
         SimNode leader = cluster.node(1);
         cluster.run(SECOND);
         cluster.store.apply(Op.Put.of(cluster.keys().timestamp(), Bytes.ofLong(1)));
-        cluster.await(
-                () ->
-                        leader.events.contains(
-                                new PlacementEvent.SteppedDown(StepDownReason.LEADER_KEY_LOST)));
+        cluster.await(() ->
+                leader.events.contains(
+                        new PlacementEvent.SteppedDown(StepDownReason.LEADER_KEY_LOST)));
         cluster.await(leader::serving);
     }
 

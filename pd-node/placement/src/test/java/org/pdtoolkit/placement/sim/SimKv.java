@@ -156,14 +156,13 @@ final class SimKv implements ReplicatedKv {
     }
 
     private <T> void answered(CompletableFuture<T> answer, T result, KvException failure) {
-        node.onNetwork(
-                () -> {
-                    if (failure == null) {
-                        answer.complete(result);
-                    } else {
-                        answer.completeExceptionally(failure);
-                    }
-                });
+        node.onNetwork(() -> {
+            if (failure == null) {
+                answer.complete(result);
+            } else {
+                answer.completeExceptionally(failure);
+            }
+        });
     }
 
     private long latency() {
@@ -183,14 +182,13 @@ final class SimKv implements ReplicatedKv {
             store.historyFrom(from)
                     .forEach((at, events) -> deliver(() -> watch.events(at, events)));
         }
-        store.listen(
-                (at, events) -> {
-                    deliver(() -> watch.events(at, events));
-                    if (world.chance(node.chaos * 0.002)) {
-                        deliver(() -> watch.compacted(at));
-                    }
-                    return !watch.over;
-                });
+        store.listen((at, events) -> {
+            deliver(() -> watch.events(at, events));
+            if (world.chance(node.chaos * 0.002)) {
+                deliver(() -> watch.compacted(at));
+            }
+            return !watch.over;
+        });
         return watch;
     }
 

@@ -313,12 +313,11 @@ public final class SimNode {
 
     void onConsensus(Runnable task) {
         int mine = incarnation;
-        onNetwork(
-                () -> {
-                    if (mine == incarnation) {
-                        task.run();
-                    }
-                });
+        onNetwork(() -> {
+            if (mine == incarnation) {
+                task.run();
+            }
+        });
     }
 
     void onNetwork(Runnable task) {

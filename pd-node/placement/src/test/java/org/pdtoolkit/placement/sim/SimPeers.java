@@ -59,19 +59,14 @@ final class SimPeers implements AllocatorPeers {
             CompletableFuture<T> answer) {
         var unused =
                 to.call(() -> request.apply(to.driver()))
-                        .whenComplete(
-                                (result, failure) ->
-                                        world.at(
-                                                latency(),
-                                                () -> {
-                                                    if (!lost(to)) {
-                                                        from.onNetwork(
-                                                                () ->
-                                                                        pass(
-                                                                                answer, result,
-                                                                                failure));
-                                                    }
-                                                }));
+                        .whenComplete((result, failure) ->
+                                world.at(
+                                        latency(),
+                                        () -> {
+                                            if (!lost(to)) {
+                                                from.onNetwork(() -> pass(answer, result, failure));
+                                            }
+                                        }));
     }
 
     private static <T> void pass(CompletableFuture<T> answer, T result, Throwable failure) {

@@ -122,11 +122,9 @@ public final class SimRaft {
                         return;
                     }
                     lastQuorumSendNanos = Math.max(lastQuorumSendNanos, sentNanos);
-                    sender.onConsensus(
-                            () ->
-                                    sender.view.acknowledged(
-                                            sentTerm,
-                                            sentLocalNanos + ELECTION_NANOS - MARGIN_NANOS));
+                    sender.onConsensus(() ->
+                            sender.view.acknowledged(
+                                    sentTerm, sentLocalNanos + ELECTION_NANOS - MARGIN_NANOS));
                 });
     }
 
@@ -225,10 +223,8 @@ public final class SimRaft {
                             leader = null;
                             from.onConsensus(from.view::stepDown);
                         }
-                        from.onConsensus(
-                                () ->
-                                        answer.completeExceptionally(
-                                                new KvException(KvError.TIMEOUT)));
+                        from.onConsensus(() ->
+                                answer.completeExceptionally(new KvException(KvError.TIMEOUT)));
                     });
         }
         return answer;

@@ -80,12 +80,11 @@ class TimestampOracleTest {
         for (int t = 0; t < threads; t++) {
             long[] mine = given[t];
             running.add(
-                    new Thread(
-                            () -> {
-                                for (int i = 0; i < calls; i++) {
-                                    mine[i] = oracle.allocate(1 + i % 3);
-                                }
-                            }));
+                    new Thread(() -> {
+                        for (int i = 0; i < calls; i++) {
+                            mine[i] = oracle.allocate(1 + i % 3);
+                        }
+                    }));
         }
         running.forEach(Thread::start);
         long millis = 1;

@@ -64,8 +64,7 @@ final class ChangedRanges {
                     until > cluster.now() ? cluster.regions().scan(span, left) : List.of();
             regions.forEach(region -> pending.recheckSoon(region.id()));
             left -= Math.max(1, regions.size());
-            Bytes reached =
-                    regions.isEmpty() ? Bytes.EMPTY : regions.get(regions.size() - 1).endKey();
+            Bytes reached = regions.isEmpty() ? Bytes.EMPTY : regions.getLast().endKey();
             if (!reached.isEmpty() && span.contains(reached)) {
                 ranges.put(new KeySpan(reached, span.end()), until);
             }

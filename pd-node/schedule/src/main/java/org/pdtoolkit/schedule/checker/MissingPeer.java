@@ -75,14 +75,8 @@ public record MissingPeer(
         return Replicas.fit(cluster, region).rules().stream()
                 .filter(served -> served.peers().contains(peer))
                 .findFirst()
-                .map(
-                        served ->
-                                search(
-                                        cluster,
-                                        region,
-                                        served.rule(),
-                                        served.stores(),
-                                        peer.storeId()));
+                .map(served ->
+                        search(cluster, region, served.rule(), served.stores(), peer.storeId()));
     }
 
     /** Returns whether a peer must be replaced, because its store is leaving or down. */

@@ -44,11 +44,9 @@ final class Preemption {
                 running.kinds().contains(OperatorKind.REPLICA) || running.layoutChange().improves()
                         ? !lostFirstVoter(cluster, without, running)
                         : peers.stream()
-                                .anyMatch(
-                                        peer ->
-                                                removes(running, peer)
-                                                        && MissingPeer.isDue(
-                                                                cluster, region, peer));
+                                .anyMatch(peer ->
+                                        removes(running, peer)
+                                                && MissingPeer.isDue(cluster, region, peer));
         return stays ? null : without;
     }
 
@@ -56,19 +54,15 @@ final class Preemption {
     private static boolean lostFirstVoter(Cluster cluster, Region region, Operator repair) {
         return repair.layoutChange().before().missingVoters() == 0
                 && region.peers().stream()
-                        .anyMatch(
-                                peer ->
-                                        Replicas.lost(cluster, region, peer)
-                                                && !removes(repair, peer))
+                        .anyMatch(peer ->
+                                Replicas.lost(cluster, region, peer) && !removes(repair, peer))
                 && Replicas.judge(cluster, region).judge(region).violations().missingVoters() > 0;
     }
 
     private static boolean removes(Operator operator, Peer peer) {
         return operator.steps().stream()
-                .anyMatch(
-                        step ->
-                                step instanceof RemovePeer remove
-                                        && remove.peer().id() == peer.id());
+                .anyMatch(step ->
+                        step instanceof RemovePeer remove && remove.peer().id() == peer.id());
     }
 
     /** TiKV changes no peers after PrepareMerge, and then needs only a quorum to finish. */

@@ -352,10 +352,8 @@ final class RuleRepair {
     private Operator transferLeader(String description, Peer preferred) {
         List<Long> candidates =
                 region.peers().stream()
-                        .filter(
-                                peer ->
-                                        region.down(peer.id()) == null
-                                                && !region.isPending(peer.id()))
+                        .filter(peer ->
+                                region.down(peer.id()) == null && !region.isPending(peer.id()))
                         .filter(this::mayLead)
                         .map(Peer::storeId)
                         .toList();

@@ -230,13 +230,10 @@ final class StorePicker {
     private List<Store> takingLeaders(List<Store> stores) {
         List<Store> taking =
                 stores.stream()
-                        .filter(
-                                store ->
-                                        StoreFilter.checkPermanent(
-                                                        cluster,
-                                                        store,
-                                                        StoreFilter.Role.LEADER_TARGET)
-                                                == null)
+                        .filter(store ->
+                                StoreFilter.checkPermanent(
+                                                cluster, store, StoreFilter.Role.LEADER_TARGET)
+                                        == null)
                         .toList();
         return taking.isEmpty() ? stores : taking;
     }

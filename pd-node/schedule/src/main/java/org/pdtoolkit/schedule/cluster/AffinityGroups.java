@@ -321,11 +321,10 @@ public final class AffinityGroups {
         }
         standing.regions
                 .keySet()
-                .removeIf(
-                        region -> {
-                            Region known = cluster.regions().get(region);
-                            return known == null || of(known) != standing;
-                        });
+                .removeIf(region -> {
+                    Region known = cluster.regions().get(region);
+                    return known == null || of(known) != standing;
+                });
         LabelRule keys = cluster.labels().get(ruleId(id));
         return new View(
                 standing.group,

@@ -172,18 +172,17 @@ public final class RegionStateCounts {
         int[] all = new int[Condition.values().length];
         int[] leaving = new int[all.length];
         int[] isolation = new int[labels.size() + 1];
-        regions.each(
-                region -> {
-                    if (!regions.reported(region)) {
-                        return;
-                    }
-                    int bits = conditions(region);
-                    for (int i = 0; i < all.length; i++) {
-                        all[i] += bits >> i & 1;
-                        leaving[i] += bits >> i & bits >> Condition.OFFLINE_PEER.ordinal() & 1;
-                    }
-                    isolation[Isolation.level(region, isolated::get, labels)]++;
-                });
+        regions.each(region -> {
+            if (!regions.reported(region)) {
+                return;
+            }
+            int bits = conditions(region);
+            for (int i = 0; i < all.length; i++) {
+                all[i] += bits >> i & 1;
+                leaving[i] += bits >> i & bits >> Condition.OFFLINE_PEER.ordinal() & 1;
+            }
+            isolation[Isolation.level(region, isolated::get, labels)]++;
+        });
         Map<String, Integer> byLabel = new TreeMap<>();
         for (int i = 0; i < isolation.length; i++) {
             byLabel.put(i < labels.size() ? labels.get(i) : NOT_ISOLATED, isolation[i]);

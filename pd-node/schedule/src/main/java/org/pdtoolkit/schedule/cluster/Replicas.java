@@ -103,10 +103,9 @@ public final class Replicas {
                         .sum();
         return gaps
                 > region.peers().stream()
-                        .filter(
-                                peer ->
-                                        peer.isLearner() == learner
-                                                && awaitsRegistration(cluster, region, peer))
+                        .filter(peer ->
+                                peer.isLearner() == learner
+                                        && awaitsRegistration(cluster, region, peer))
                         .count();
     }
 

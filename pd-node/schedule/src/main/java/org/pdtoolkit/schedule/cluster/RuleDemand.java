@@ -29,9 +29,8 @@ final class RuleDemand {
     static Map<Rule, Double> of(RuleSet rules, KeySpan span, ToDoubleFunction<KeySpan> amount) {
         Map<Rule, Double> demand = new LinkedHashMap<>();
         together(rules, span, amount)
-                .forEach(
-                        (kinds, size) ->
-                                kinds.forEach(kind -> demand.merge(kind, size, Double::sum)));
+                .forEach((kinds, size) ->
+                        kinds.forEach(kind -> demand.merge(kind, size, Double::sum)));
         return demand;
     }
 

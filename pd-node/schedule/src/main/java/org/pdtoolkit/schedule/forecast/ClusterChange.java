@@ -147,12 +147,11 @@ public final class ClusterChange {
         Set<String> present = new TreeSet<>();
         upStores(after).forEach(store -> present.addAll(store.info().labels().keySet()));
         unlabelled(after)
-                .forEach(
-                        (label, stores) -> {
-                            if (!old.getOrDefault(label, Set.of()).containsAll(stores)) {
-                                warnings.add(labelWarning(label, stores, present));
-                            }
-                        });
+                .forEach((label, stores) -> {
+                    if (!old.getOrDefault(label, Set.of()).containsAll(stores)) {
+                        warnings.add(labelWarning(label, stores, present));
+                    }
+                });
         warnings.sort(null);
         return warnings;
     }
@@ -182,10 +181,9 @@ public final class ClusterChange {
             upStores(cluster)
                     .filter(store -> store.info().label(use.label()).isEmpty())
                     .filter(store -> LabelConstraint.allMatch(store.info(), use.constraints()))
-                    .forEach(
-                            store ->
-                                    lacking.computeIfAbsent(use.label(), key -> new HashSet<>())
-                                            .add(store.id()));
+                    .forEach(store ->
+                            lacking.computeIfAbsent(use.label(), key -> new HashSet<>())
+                                    .add(store.id()));
         }
         return lacking;
     }

@@ -121,9 +121,8 @@ final class Obstacles {
             rejected.remove(Cause.ISOLATION);
         }
         List<Finding> found = new ArrayList<>();
-        rejected.forEach(
-                (cause, ids) ->
-                        found.add(new Finding(cause, cause == Cause.ISOLATION ? rule : null, ids)));
+        rejected.forEach((cause, ids) ->
+                found.add(new Finding(cause, cause == Cause.ISOLATION ? rule : null, ids)));
         return found;
     }
 
@@ -165,15 +164,14 @@ final class Obstacles {
         return groups.values().stream()
                 .sorted(Comparator.comparingLong(group -> -group.regions().count()))
                 .limit(LISTED_MAX)
-                .map(
-                        group ->
-                                new Obstacle(
-                                        group.first().cause(),
-                                        Phrases.count(group.regions().count(), "region")
-                                                + " would be stuck: "
-                                                + message(group),
-                                        group.regions().count(),
-                                        group.regions().examples()))
+                .map(group ->
+                        new Obstacle(
+                                group.first().cause(),
+                                Phrases.count(group.regions().count(), "region")
+                                        + " would be stuck: "
+                                        + message(group),
+                                group.regions().count(),
+                                group.regions().examples()))
                 .toList();
     }
 

@@ -174,11 +174,10 @@ final class RepairRun {
         timeline.add(operator, influence, tracked.weight, copies != backlog);
         influence
                 .stores()
-                .forEach(
-                        (storeId, effect) -> {
-                            model.apply(storeId, effect, tracked.weight);
-                            copies.mib += tracked.weight * effect.snapshotCost();
-                        });
+                .forEach((storeId, effect) -> {
+                    model.apply(storeId, effect, tracked.weight);
+                    copies.mib += tracked.weight * effect.snapshotCost();
+                });
         Region region = tracked.region;
         for (Step step : operator.steps()) {
             copies.peers += step instanceof AddLearner ? tracked.weight : 0;

@@ -117,11 +117,10 @@ final class Risks {
             }
         }
         List<String> warnings = new ArrayList<>();
-        byLabel.forEach(
-                (label, tally) ->
-                        warnings.add(
-                                "afterwards, the failure of one %s can cost %s their quorum"
-                                        .formatted(label, Phrases.count(tally.count(), "region"))));
+        byLabel.forEach((label, tally) ->
+                warnings.add(
+                        "afterwards, the failure of one %s can cost %s their quorum"
+                                .formatted(label, Phrases.count(tally.count(), "region"))));
         return warnings;
     }
 

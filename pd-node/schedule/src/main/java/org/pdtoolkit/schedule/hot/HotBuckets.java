@@ -109,7 +109,7 @@ public final class HotBuckets {
                             + " buckets");
         }
         reportedAt = now.getAsLong();
-        KeySpan region = new KeySpan(borders.get(0), borders.get(borders.size() - 1));
+        KeySpan region = new KeySpan(borders.get(0), borders.getLast());
         List<CachedBucket> before = overlapping(region);
         before.forEach(known -> buckets.remove(known.span().start()));
         for (CachedBucket known : before) {

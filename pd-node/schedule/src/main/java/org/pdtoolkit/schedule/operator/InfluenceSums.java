@@ -76,12 +76,11 @@ final class InfluenceSums {
     void done(Operator operator, Region region, long now) {
         operator.influence(region)
                 .stores()
-                .forEach(
-                        (storeId, change) -> {
-                            Recent store = recent.computeIfAbsent(storeId, id -> new Recent());
-                            store.done.add(new Done(now, change));
-                            store.sum = store.sum.plus(change);
-                        });
+                .forEach((storeId, change) -> {
+                    Recent store = recent.computeIfAbsent(storeId, id -> new Recent());
+                    store.done.add(new Done(now, change));
+                    store.sum = store.sum.plus(change);
+                });
     }
 
     StoreInfluence recent(long storeId, StoreTable stores, long now) {

@@ -193,12 +193,11 @@ public final class OperatorBuilder {
 
     /** Sets all target peers, keyed by store id. */
     public OperatorBuilder peers(Map<Long, Peer> all) {
-        all.forEach(
-                (storeId, peer) ->
-                        refuseIf(
-                                storeId == 0 || peer.storeId() != storeId || peer.role().joint(),
-                                "setPeers with mismatch peers: store %s",
-                                storeId));
+        all.forEach((storeId, peer) ->
+                refuseIf(
+                        storeId == 0 || peer.storeId() != storeId || peer.role().joint(),
+                        "setPeers with mismatch peers: store %s",
+                        storeId));
         leader = all.containsKey(leader) ? leader : 0;
         wanted.clear();
         wanted.putAll(all);
@@ -208,12 +207,11 @@ public final class OperatorBuilder {
     /** Sets the expected role for each store, which determines the leader. */
     public OperatorBuilder roles(Map<Long, Rule.Role> byStore) {
         List<Long> wantedLeaders = new ArrayList<>();
-        byStore.forEach(
-                (storeId, role) -> {
-                    if (role == Rule.Role.LEADER) {
-                        wantedLeaders.add(storeId);
-                    }
-                });
+        byStore.forEach((storeId, role) -> {
+            if (role == Rule.Role.LEADER) {
+                wantedLeaders.add(storeId);
+            }
+        });
         refuseIf(wantedLeaders.size() > 1, "region cannot have multiple leaders");
         refuseIf(
                 wantedLeaders.isEmpty() && !byStore.containsValue(Rule.Role.VOTER),

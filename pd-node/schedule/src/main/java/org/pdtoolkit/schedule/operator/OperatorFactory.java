@@ -128,12 +128,11 @@ public final class OperatorFactory {
             Map<Long, Rule.Role> roles,
             OperatorKind... kinds) {
         Map<Long, Peer> peers = new TreeMap<>(Long::compareUnsigned);
-        roles.forEach(
-                (storeId, role) -> {
-                    Peer old = region.peerOn(storeId);
-                    boolean witness = old != null && old.witness();
-                    peers.put(storeId, new Peer(0, storeId, role.peerRole(), witness));
-                });
+        roles.forEach((storeId, role) -> {
+            Peer old = region.peerOn(storeId);
+            boolean witness = old != null && old.witness();
+            peers.put(storeId, new Peer(0, storeId, role.peerRole(), witness));
+        });
         return OperatorBuilder.of(cluster, region, description)
                 .peers(peers)
                 .roles(roles)
@@ -254,13 +253,12 @@ public final class OperatorFactory {
     private static boolean samePlacement(Region one, Region other) {
         return one.peers().size() == other.peers().size()
                 && one.peers().stream()
-                        .allMatch(
-                                peer -> {
-                                    Peer there = other.peerOn(peer.storeId());
-                                    return there != null
-                                            && there.isLearner() == peer.isLearner()
-                                            && there.witness() == peer.witness();
-                                });
+                        .allMatch(peer -> {
+                            Peer there = other.peerOn(peer.storeId());
+                            return there != null
+                                    && there.isLearner() == peer.isLearner()
+                                    && there.witness() == peer.witness();
+                        });
     }
 
     /**

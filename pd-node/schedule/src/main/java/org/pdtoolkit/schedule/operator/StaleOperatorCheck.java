@@ -84,10 +84,9 @@ final class StaleOperatorCheck {
         return cluster.stores().get(storeId).inMaintenance()
                 && (step instanceof TransferLeader
                         || operator.steps().stream()
-                                .anyMatch(
-                                        one ->
-                                                one instanceof AddLearner add
-                                                        && add.peer().storeId() == storeId));
+                                .anyMatch(one ->
+                                        one instanceof AddLearner add
+                                                && add.peer().storeId() == storeId));
     }
 
     private boolean closedToPeers(long storeId) {

@@ -38,30 +38,27 @@ final class StoreCosts {
     void take(Operator operator) {
         influence(operator)
                 .stores()
-                .forEach(
-                        (storeId, costs) -> {
-                            for (Change change : Change.values()) {
-                                long cost = costs.cost(change);
-                                if (cost != 0) {
-                                    cluster.limits()
-                                            .take(storeId, change, cost, operator.priority());
-                                }
-                            }
-                        });
+                .forEach((storeId, costs) -> {
+                    for (Change change : Change.values()) {
+                        long cost = costs.cost(change);
+                        if (cost != 0) {
+                            cluster.limits().take(storeId, change, cost, operator.priority());
+                        }
+                    }
+                });
     }
 
     void release(Operator operator) {
         influence(operator)
                 .stores()
-                .forEach(
-                        (storeId, costs) -> {
-                            for (Change change : Change.values()) {
-                                long cost = costs.cost(change);
-                                if (cost != 0) {
-                                    cluster.limits().release(storeId, change, cost);
-                                }
-                            }
-                        });
+                .forEach((storeId, costs) -> {
+                    for (Change change : Change.values()) {
+                        long cost = costs.cost(change);
+                        if (cost != 0) {
+                            cluster.limits().release(storeId, change, cost);
+                        }
+                    }
+                });
     }
 
     private Influence influence(Operator operator) {

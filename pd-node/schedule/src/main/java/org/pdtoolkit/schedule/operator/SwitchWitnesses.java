@@ -39,13 +39,10 @@ public record SwitchWitnesses(List<Peer> peers, long sender, boolean batch) impl
     @Override
     public String staleReason(Cluster cluster, Region region) {
         return peers.stream()
-                .map(
-                        peer -> {
-                            String missing = JointChange.missing(region, peer);
-                            return missing != null
-                                    ? missing
-                                    : Step.storeProblem(cluster, peer.storeId());
-                        })
+                .map(peer -> {
+                    String missing = JointChange.missing(region, peer);
+                    return missing != null ? missing : Step.storeProblem(cluster, peer.storeId());
+                })
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);

@@ -118,17 +118,14 @@ public final class OutageCheck extends RegionSink {
             tallies.remove(Cause.DR_WOULD_SWITCH);
         }
         List<OutageVerdict.Problem> problems = new ArrayList<>();
-        tallies.forEach(
-                (cause, tally) ->
-                        problems.add(
-                                new OutageVerdict.Problem(
-                                        cause.word(),
-                                        cause.message(
-                                                tally.count,
-                                                OutageVerdict.storeNames(tally.stores)),
-                                        tally.count,
-                                        List.copyOf(tally.stores),
-                                        List.copyOf(tally.examples.values()))));
+        tallies.forEach((cause, tally) ->
+                problems.add(
+                        new OutageVerdict.Problem(
+                                cause.word(),
+                                cause.message(tally.count, OutageVerdict.storeNames(tally.stores)),
+                                tally.count,
+                                List.copyOf(tally.stores),
+                                List.copyOf(tally.examples.values()))));
         return new OutageVerdict(
                 sorted(stopping),
                 regions,

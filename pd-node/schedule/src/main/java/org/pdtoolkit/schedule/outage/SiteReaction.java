@@ -26,9 +26,8 @@ record SiteReaction(Cause cause, Set<Long> stores) {
         SiteReplication mode = facts.replication();
         if (!mode.enabled()
                 || facts.stores().stream()
-                        .noneMatch(
-                                store ->
-                                        stopping.contains(store.id()) && !store.info().tiflash())) {
+                        .noneMatch(store ->
+                                stopping.contains(store.id()) && !store.info().tiflash())) {
             return Optional.empty();
         }
         // One site at a time, because the stores stop in any order, and those that are down may
@@ -63,10 +62,8 @@ record SiteReaction(Cause cause, Set<Long> stores) {
     /** Returns the TiKV stores of a site, whether or not they have peers. */
     static List<StoreHealth> storesOf(ClusterFacts facts, String site) {
         return facts.stores().stream()
-                .filter(
-                        store ->
-                                store.info().state() != NodeState.REMOVED
-                                        && !store.info().tiflash())
+                .filter(store ->
+                        store.info().state() != NodeState.REMOVED && !store.info().tiflash())
                 .filter(store -> facts.replication().site(store.info()).equals(site))
                 .toList();
     }

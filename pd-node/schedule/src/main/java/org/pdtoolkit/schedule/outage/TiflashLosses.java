@@ -48,11 +48,10 @@ public final class TiflashLosses {
     public void add(Region region) {
         boolean available =
                 region.peers().stream()
-                        .anyMatch(
-                                peer ->
-                                        live.contains(peer.storeId())
-                                                && region.down(peer.id()) == null
-                                                && !region.isPending(peer.id()));
+                        .anyMatch(peer ->
+                                live.contains(peer.storeId())
+                                        && region.down(peer.id()) == null
+                                        && !region.isPending(peer.id()));
         if (available) {
             return;
         }

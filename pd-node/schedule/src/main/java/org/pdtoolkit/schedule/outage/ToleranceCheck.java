@@ -204,14 +204,11 @@ public final class ToleranceCheck extends RegionSink {
 
         FaultTolerance.Level result() {
             List<FaultTolerance.Risk> risks = new ArrayList<>();
-            byName.forEach(
-                    (name, domain) -> {
-                        if (domain.regions > 0) {
-                            risks.add(
-                                    new FaultTolerance.Risk(
-                                            name, domain.regions, domain.misplaced));
-                        }
-                    });
+            byName.forEach((name, domain) -> {
+                if (domain.regions > 0) {
+                    risks.add(new FaultTolerance.Risk(name, domain.regions, domain.misplaced));
+                }
+            });
             risks.sort(Comparator.comparingLong(FaultTolerance.Risk::regions).reversed());
             boolean known = checked > 0 && unavailable == 0 && domains.unlabeled().isEmpty();
             return new FaultTolerance.Level(

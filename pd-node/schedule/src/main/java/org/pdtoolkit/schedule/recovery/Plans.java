@@ -52,21 +52,20 @@ final class Plans {
     /** Returns descriptions of the planned actions, keyed by {@code store N}. */
     Map<String, List<String>> texts() {
         Map<String, List<String>> texts = new TreeMap<>();
-        drafts.forEach(
-                (id, draft) -> {
-                    List<String> lines = new ArrayList<>();
-                    if (!draft.forced.isEmpty()) {
-                        lines.add("force leader on regions: " + PlanFormatter.ids(draft.forced));
-                    }
-                    draft.demotions.forEach(demotion -> lines.add(PlanFormatter.of(demotion)));
-                    for (long region : draft.tombstones) {
-                        lines.add("tombstone the peer of region " + Long.toUnsignedString(region));
-                    }
-                    draft.creations.forEach(region -> lines.add(PlanFormatter.creation(region)));
-                    if (!lines.isEmpty()) {
-                        texts.put("store " + Long.toUnsignedString(id), lines);
-                    }
-                });
+        drafts.forEach((id, draft) -> {
+            List<String> lines = new ArrayList<>();
+            if (!draft.forced.isEmpty()) {
+                lines.add("force leader on regions: " + PlanFormatter.ids(draft.forced));
+            }
+            draft.demotions.forEach(demotion -> lines.add(PlanFormatter.of(demotion)));
+            for (long region : draft.tombstones) {
+                lines.add("tombstone the peer of region " + Long.toUnsignedString(region));
+            }
+            draft.creations.forEach(region -> lines.add(PlanFormatter.creation(region)));
+            if (!lines.isEmpty()) {
+                texts.put("store " + Long.toUnsignedString(id), lines);
+            }
+        });
         return texts;
     }
 }

@@ -46,12 +46,11 @@ record RecoveryEvidence(Cluster cluster, UnregisteredStores unregistered) {
             throw new RecoveryRefused(Problem.STORES_UNREGISTERED, others);
         }
         if (cluster.stores().all().stream()
-                .noneMatch(
-                        store ->
-                                store.up()
-                                        && !store.silent(cluster.now())
-                                        && !store.info().tiflash()
-                                        && !lost.contains(store.id()))) {
+                .noneMatch(store ->
+                        store.up()
+                                && !store.silent(cluster.now())
+                                && !store.info().tiflash()
+                                && !lost.contains(store.id()))) {
             throw new RecoveryRefused(Problem.NO_SURVIVOR, 0);
         }
     }

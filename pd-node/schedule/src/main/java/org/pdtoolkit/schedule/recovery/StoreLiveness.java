@@ -59,10 +59,8 @@ record StoreLiveness(Set<Long> lost, Set<Long> alive, boolean autoDetect) {
             for (Peer peer : region.peers()) {
                 boolean orphan =
                         orphans.stream()
-                                .anyMatch(
-                                        one ->
-                                                one.id() == peer.id()
-                                                        || one.storeId() == peer.storeId());
+                                .anyMatch(one ->
+                                        one.id() == peer.id() || one.storeId() == peer.storeId());
                 if (orphan || isLost(peer)) {
                     found.add(peer);
                 }

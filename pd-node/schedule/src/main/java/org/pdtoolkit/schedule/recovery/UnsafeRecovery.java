@@ -293,15 +293,14 @@ public final class UnsafeRecovery {
         List<Long> ids = new ArrayList<>();
         cluster.regions()
                 .snapshot()
-                .each(
-                        known -> {
-                            PeerReport now = reported.get(known.id());
-                            if (now == null
-                                    || !now.region().epoch().equals(known.epoch())
-                                    || !now.region().span().equals(known.span())) {
-                                ids.add(known.id());
-                            }
-                        });
+                .each(known -> {
+                    PeerReport now = reported.get(known.id());
+                    if (now == null
+                            || !now.region().epoch().equals(known.epoch())
+                            || !now.region().span().equals(known.span())) {
+                        ids.add(known.id());
+                    }
+                });
         ids.forEach(id -> forgotten.add(cluster.regions().remove(id)));
     }
 
@@ -420,11 +419,10 @@ public final class UnsafeRecovery {
         List<Long> unasked = new ArrayList<>();
         List<Long> answered = new ArrayList<>();
         List<Long> asked = new ArrayList<>();
-        reports.forEach(
-                (id, report) -> {
-                    List<Long> silent = plannedUntil.containsKey(id) ? asked : unasked;
-                    (report != null ? answered : silent).add(id);
-                });
+        reports.forEach((id, report) -> {
+            List<Long> silent = plannedUntil.containsKey(id) ? asked : unasked;
+            (report != null ? answered : silent).add(id);
+        });
         return List.of(
                 "Stores that have not dispatched plan: " + PlanFormatter.ids(unasked),
                 "Stores that have reported to PD: " + PlanFormatter.ids(answered),

@@ -201,7 +201,7 @@ class Regions implements RegionReader {
     public void each(Consumer<Region> action) {
         for (List<Region> page = byId.page(null, LOOKUP_BATCH);
                 !page.isEmpty();
-                page = byId.page(page.get(page.size() - 1), LOOKUP_BATCH)) {
+                page = byId.page(page.getLast(), LOOKUP_BATCH)) {
             Prefetch.peers(page);
             page.forEach(action);
         }

@@ -150,11 +150,9 @@ public final class DrAutoSync {
         List<Store> present = stores.stream().filter(store -> !store.removed()).toList();
         boolean drRuns =
                 present.stream()
-                        .anyMatch(
-                                store ->
-                                        mode.site(store.info()).equals(zones.dr())
-                                                && store.silentMillis(now)
-                                                        < zones.waitStoreMillis());
+                        .anyMatch(store ->
+                                mode.site(store.info()).equals(zones.dr())
+                                        && store.silentMillis(now) < zones.waitStoreMillis());
         boolean repairs =
                 !outlook.bothVote()
                         && present.stream().anyMatch(store -> !store.up() || down.test(store));

@@ -67,9 +67,8 @@ public final class SiteLayout {
                 List<String> sites =
                         stores.stream()
                                 .filter(store -> store.state() != NodeState.REMOVING)
-                                .filter(
-                                        store ->
-                                                LabelConstraint.allMatch(store, rule.constraints()))
+                                .filter(store ->
+                                        LabelConstraint.allMatch(store, rule.constraints()))
                                 .map(mode::site)
                                 .toList();
                 voters += rule.count();

@@ -117,16 +117,15 @@ public final class RegionLabels {
         Map<String, LabelRule> edits = new TreeMap<>();
         deleted.forEach(id -> edits.put(id, null));
         set.forEach(rule -> edits.put(rule.id(), rule));
-        edits.forEach(
-                (id, rule) -> {
-                    LabelRule before = get(id);
-                    if (before != null && !before.equals(rule)) {
-                        removed.add(before);
-                    }
-                    if (rule != null && !rule.equals(before)) {
-                        added.add(rule);
-                    }
-                });
+        edits.forEach((id, rule) -> {
+            LabelRule before = get(id);
+            if (before != null && !before.equals(rule)) {
+                removed.add(before);
+            }
+            if (rule != null && !rule.equals(before)) {
+                added.add(rule);
+            }
+        });
     }
 
     private static List<KeySpan> spans(List<LabelRule> rules) {

@@ -65,12 +65,11 @@ public final class RuleSet {
         editedRules = Collections.unmodifiableSet(new TreeSet<>(ruleEdits.keySet()));
         editedGroups = Collections.unmodifiableSet(new TreeSet<>(groupEdits.keySet()));
         Map<Rule.Key, Rule> edits = new TreeMap<>();
-        groupEdits.forEach(
-                (id, group) -> {
-                    if (!group.equals(old.groupOrDefault(id))) {
-                        old.withPrefix(id, "").forEach(rule -> edits.put(rule.key(), rule));
-                    }
-                });
+        groupEdits.forEach((id, group) -> {
+            if (!group.equals(old.groupOrDefault(id))) {
+                old.withPrefix(id, "").forEach(rule -> edits.put(rule.key(), rule));
+            }
+        });
         edits.putAll(ruleEdits);
         Map<String, RuleGroup> touched = new TreeMap<>(groupEdits);
         List<RankedRule> removed = new ArrayList<>();
@@ -355,11 +354,10 @@ public final class RuleSet {
     List<Rule> withPrefix(String groupId, String idPrefix) {
         Rule.Key first = new Rule.Key(groupId, idPrefix);
         return rules
-                .range(
-                        ranked -> {
-                            Rule.Key key = ranked.rule().key();
-                            return key.startsWith(first) ? 0 : first.compareTo(key);
-                        })
+                .range(ranked -> {
+                    Rule.Key key = ranked.rule().key();
+                    return key.startsWith(first) ? 0 : first.compareTo(key);
+                })
                 .stream()
                 .map(RankedRule::rule)
                 .toList();

@@ -26,7 +26,7 @@ public final class Spans {
         sorted.sort(Comparator.comparing(KeySpan::start));
         List<KeySpan> union = new ArrayList<>();
         for (KeySpan span : sorted) {
-            KeySpan last = union.isEmpty() ? null : union.get(union.size() - 1);
+            KeySpan last = union.isEmpty() ? null : union.getLast();
             if (last != null && (last.end().isEmpty() || span.start().compareTo(last.end()) <= 0)) {
                 Bytes end = laterEnd(last.end(), span.end());
                 union.set(union.size() - 1, new KeySpan(last.start(), end));
@@ -44,7 +44,7 @@ public final class Spans {
         for (int i = Math.max(0, found >= 0 ? found : -found - 2);
                 i < union.size() && !left.isEmpty() && before(union.get(i).start(), span.end());
                 i++) {
-            left.addAll(left.remove(left.size() - 1).minus(union.get(i)));
+            left.addAll(left.removeLast().minus(union.get(i)));
         }
         return left;
     }

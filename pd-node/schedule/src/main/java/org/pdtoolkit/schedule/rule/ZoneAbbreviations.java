@@ -19,7 +19,8 @@ final class ZoneAbbreviations {
             EAT +03, EDT -04, EEST +03, EET +02, EST -05, HDT -09, HKT +08, HST -10, IDT +03,
             IST +0530 +02 +01, JST +09, KST +09, MDT -06, MEST +02, MET +01, MSK +03, MST -07,
             NDT -0230, NST -0330, NZDT +13, NZST +12, PDT -07, PKT +05, PST -08 +08, SAST +02,
-            SST -11, WAT +01, WEST +01, WIB +07, WIT +09, WITA +08""";
+            SST -11, WAT +01, WEST +01, WIB +07, WIT +09, WITA +08\
+            """;
 
     private static final Map<String, List<ZoneOffset>> OFFSETS = new HashMap<>();
 

@@ -207,7 +207,7 @@ final class BalanceRange implements Scheduler {
      * @param keys alternating start and end keys, URL-escaped
      */
     ConfigUpdate withJob(Map<String, Object> input, List<String> keys) {
-        long id = jobs.isEmpty() ? 1 : jobs.get(jobs.size() - 1).id() + 1;
+        long id = jobs.isEmpty() ? 1 : jobs.getLast().id() + 1;
         RangeJob job =
                 RangeJob.of(
                         id,

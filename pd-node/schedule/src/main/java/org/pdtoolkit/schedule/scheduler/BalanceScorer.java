@@ -103,10 +103,8 @@ final class BalanceScorer {
     void add(Influence more) {
         planned.add(more);
         Stream.of(scores, sourceScores, targetScores)
-                .forEach(
-                        cache ->
-                                cache.keySet()
-                                        .removeIf(store -> more.stores().containsKey(store.id())));
+                .forEach(cache ->
+                        cache.keySet().removeIf(store -> more.stores().containsKey(store.id())));
     }
 
     /**

@@ -53,11 +53,8 @@ final class DiagnosisCollector implements DiagnosisListener {
 
     Map<Long, Verdict> verdicts() {
         Map<Long, Verdict> verdicts = new TreeMap<>(Long::compareUnsigned);
-        stores.forEach(
-                (id, steps) ->
-                        verdicts.put(
-                                id,
-                                new Verdict(first(steps, REGION, SOURCE), first(steps, TARGET))));
+        stores.forEach((id, steps) ->
+                verdicts.put(id, new Verdict(first(steps, REGION, SOURCE), first(steps, TARGET))));
         return verdicts;
     }
 

@@ -55,13 +55,12 @@ final class EvictSlowStore extends AutomaticEviction {
 
     @Override
     public void applyConfig(Map<String, Object> config) {
-        restore(
-                () -> {
-                    evicted = ConfigValues.firstId(config.get(EVICTED));
-                    networks.restore(
-                            ConfigValues.ids(config.get(NETWORK_PAUSED)),
-                            ConfigValues.ids(config.get(NETWORK_EVICTED)));
-                });
+        restore(() -> {
+            evicted = ConfigValues.firstId(config.get(EVICTED));
+            networks.restore(
+                    ConfigValues.ids(config.get(NETWORK_PAUSED)),
+                    ConfigValues.ids(config.get(NETWORK_EVICTED)));
+        });
         Long seconds = ConfigValues.integerInRange(config.get(RECOVERY), 0, RECOVERY_SECONDS_MAX);
         recoverySeconds = seconds == null ? RECOVERY_SECONDS : seconds;
         watchNetworks = Boolean.TRUE.equals(config.get(NETWORK));
@@ -148,13 +147,12 @@ final class EvictSlowStore extends AutomaticEviction {
             all.add(new Eviction(evicted, "slow disk"));
         }
         networks.paused()
-                .forEach(
-                        id ->
-                                all.add(
-                                        new Eviction(
-                                                id,
-                                                "slow network; leader transfers to"
-                                                        + " the store are paused")));
+                .forEach(id ->
+                        all.add(
+                                new Eviction(
+                                        id,
+                                        "slow network; leader transfers to"
+                                                + " the store are paused")));
         networks.evicted().forEach(id -> all.add(new Eviction(id, "slow network")));
         return all;
     }

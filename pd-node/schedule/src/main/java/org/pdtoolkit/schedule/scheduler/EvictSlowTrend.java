@@ -43,11 +43,10 @@ final class EvictSlowTrend extends AutomaticEviction {
 
     @Override
     public void applyConfig(Map<String, Object> config) {
-        restore(
-                () -> {
-                    evicted = ConfigValues.firstId(config.get(EVICTED));
-                    seenAt = cluster.now();
-                });
+        restore(() -> {
+            evicted = ConfigValues.firstId(config.get(EVICTED));
+            seenAt = cluster.now();
+        });
         Long seconds = ConfigValues.integerInRange(config.get(RECOVERY), 0, RECOVERY_SECONDS_MAX);
         recoverySeconds = seconds == null ? EvictSlowStore.RECOVERY_SECONDS : seconds;
     }

@@ -157,16 +157,15 @@ final class GrantHotRegion implements Scheduler {
             Store target =
                     source == null
                             ? null
-                            : regions.store(
-                                    store ->
-                                            targets.contains(store.id())
-                                                    && regions.canMoveTo(
-                                                            region,
-                                                            fit,
-                                                            source,
-                                                            store,
-                                                            Priority.HIGH,
-                                                            skips));
+                            : regions.store(store ->
+                                    targets.contains(store.id())
+                                            && regions.canMoveTo(
+                                                    region,
+                                                    fit,
+                                                    source,
+                                                    store,
+                                                    Priority.HIGH,
+                                                    skips));
             if (target == null) {
                 continue;
             }

@@ -122,10 +122,8 @@ final class HotPendingInfluence {
                 all.remove();
                 if (plan.operator().status() == Status.SUCCESS && plan.to() != 0) {
                     plan.loads()
-                            .forEach(
-                                    (kind, load) ->
-                                            history.move(
-                                                    kind, plan.from().get(0), plan.to(), load));
+                            .forEach((kind, load) ->
+                                    history.move(kind, plan.from().get(0), plan.to(), load));
                 }
             }
         }

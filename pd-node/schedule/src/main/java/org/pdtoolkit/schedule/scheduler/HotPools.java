@@ -69,7 +69,7 @@ final class HotPools {
         for (HotPeer peer : peers.subList(0, Math.min(peers.size(), SAMPLED_PEERS))) {
             Region region = cluster.regions().get(peer.regionId());
             List<Rule> rules = region == null ? List.of() : Replicas.rules(cluster, region);
-            if (!rules.isEmpty() && (all.isEmpty() || !all.get(all.size() - 1).equals(rules))) {
+            if (!rules.isEmpty() && (all.isEmpty() || !all.getLast().equals(rules))) {
                 all.add(rules);
             }
         }

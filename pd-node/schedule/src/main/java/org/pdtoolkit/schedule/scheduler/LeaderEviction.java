@@ -159,10 +159,8 @@ final class LeaderEviction {
         private boolean tryTransfer(Region region, Store target) {
             List<Long> any =
                     targets.stream()
-                            .filter(
-                                    store ->
-                                            balance.sourceScore(store)
-                                                    <= balance.targetScore(target))
+                            .filter(store ->
+                                    balance.sourceScore(store) <= balance.targetScore(target))
                             .map(Store::id)
                             .toList();
             try {

@@ -91,13 +91,12 @@ record RangeJob(
                 Arrays.stream(Rule.values())
                         .filter(each -> each.text().equals(wanted))
                         .findAny()
-                        .orElseThrow(
-                                () ->
-                                        SchedulerRequestException.invalid(
-                                                "rule:"
-                                                        + wanted
-                                                        + " must be leader-scatter,"
-                                                        + " learner-scatter or peer-scatter"));
+                        .orElseThrow(() ->
+                                SchedulerRequestException.invalid(
+                                        "rule:"
+                                                + wanted
+                                                + " must be leader-scatter,"
+                                                + " learner-scatter or peer-scatter"));
         return new RangeJob(
                 id,
                 rule,

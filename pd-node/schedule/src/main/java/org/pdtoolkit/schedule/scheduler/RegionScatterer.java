@@ -328,9 +328,8 @@ public final class RegionScatterer {
             Comparator<Long> fewest = Comparator.comparingInt(counts::leaders);
             long best =
                     mayLead.stream()
-                            .filter(
-                                    store ->
-                                            (onlyIfEvener && store == now) || isLeaderTarget(store))
+                            .filter(store ->
+                                    (onlyIfEvener && store == now) || isLeaderTarget(store))
                             .min(fewest.thenComparing(store -> store != now))
                             .orElse(mayLead.contains(now) ? now : 0);
             boolean evener = counts.leaders(now) > counts.leaders(best) + 1;

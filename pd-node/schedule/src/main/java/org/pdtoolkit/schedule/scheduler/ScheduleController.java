@@ -195,10 +195,9 @@ final class ScheduleController {
             }
             int vote = weight--;
             result.reasons()
-                    .forEach(
-                            (store, reason) ->
-                                    votes.computeIfAbsent(store, id -> new HashMap<>())
-                                            .merge(reason, vote, Integer::sum));
+                    .forEach((store, reason) ->
+                            votes.computeIfAbsent(store, id -> new HashMap<>())
+                                    .merge(reason, vote, Integer::sum));
         }
         if (votes.isEmpty()) {
             return status == Status.PENDING ? scheduler.type().text() + " reach limit" : "";
@@ -206,13 +205,9 @@ final class ScheduleController {
         Map<Reason, Integer> stores = new TreeMap<>();
         votes.values().forEach(reasons -> stores.merge(mostFrequent(reasons), 1, Integer::sum));
         return stores.entrySet().stream()
-                .map(
-                        e ->
-                                String.format(
-                                        Locale.ROOT,
-                                        "%d store(s) %s; ",
-                                        e.getValue(),
-                                        e.getKey().text()))
+                .map(e ->
+                        String.format(
+                                Locale.ROOT, "%d store(s) %s; ", e.getValue(), e.getKey().text()))
                 .collect(Collectors.joining());
     }
 

@@ -390,14 +390,13 @@ public final class Schedulers {
     /** Returns why schedulers skip the store as a source or target, keyed by scheduler name. */
     public Map<String, Verdict> explainStore(long storeId) {
         Map<String, Verdict> verdicts = new TreeMap<>();
-        running.forEach(
-                (name, turn) -> {
-                    Diagnosis diagnosis = turn.diagnosis();
-                    Verdict verdict = diagnosis == null ? null : diagnosis.stores().get(storeId);
-                    if (verdict != null) {
-                        verdicts.put(name, verdict);
-                    }
-                });
+        running.forEach((name, turn) -> {
+            Diagnosis diagnosis = turn.diagnosis();
+            Verdict verdict = diagnosis == null ? null : diagnosis.stores().get(storeId);
+            if (verdict != null) {
+                verdicts.put(name, verdict);
+            }
+        });
         return verdicts;
     }
 
@@ -407,14 +406,13 @@ public final class Schedulers {
      */
     public Map<String, Map<String, Object>> takeChanges() {
         Map<String, Map<String, Object>> changes = new TreeMap<>();
-        running.forEach(
-                (name, turn) -> {
-                    Map<String, Object> config = turn.scheduler.config();
-                    if (!invalid.contains(name) && !config.equals(durable.get(name))) {
-                        stored.put(name, config);
-                        changes.put(name, config);
-                    }
-                });
+        running.forEach((name, turn) -> {
+            Map<String, Object> config = turn.scheduler.config();
+            if (!invalid.contains(name) && !config.equals(durable.get(name))) {
+                stored.put(name, config);
+                changes.put(name, config);
+            }
+        });
         return changes;
     }
 }

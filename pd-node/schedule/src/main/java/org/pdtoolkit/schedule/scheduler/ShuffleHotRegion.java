@@ -76,9 +76,8 @@ final class ShuffleHotRegion implements Scheduler {
         Store source = cluster.stores().get(region.leader().storeId());
         RegionFit fit = Replicas.fit(cluster, region);
         Store taker =
-                regions.store(
-                        store ->
-                                regions.canMoveTo(region, fit, source, store, Priority.LOW, skips));
+                regions.store(store ->
+                        regions.canMoveTo(region, fit, source, store, Priority.LOW, skips));
         if (taker == null) {
             return List.of();
         }

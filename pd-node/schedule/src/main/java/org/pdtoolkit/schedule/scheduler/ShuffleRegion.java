@@ -112,9 +112,8 @@ final class ShuffleRegion implements Scheduler {
     private List<Operator> move(Region region, Store source, SkipRecorder skips) {
         RegionFit fit = Replicas.fit(cluster, region);
         Store taker =
-                regions.store(
-                        store ->
-                                regions.canMoveTo(region, fit, source, store, Priority.LOW, skips));
+                regions.store(store ->
+                        regions.canMoveTo(region, fit, source, store, Priority.LOW, skips));
         if (taker == null) {
             return List.of();
         }

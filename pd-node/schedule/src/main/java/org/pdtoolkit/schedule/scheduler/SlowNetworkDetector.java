@@ -175,13 +175,12 @@ final class SlowNetworkDetector {
             if (slow.containsKey(store.id()) || ways.size() < UNSTEADY_LINKS) {
                 continue;
             }
-            ways.forEach(
-                    (other, score) -> {
-                        if (score >= BROKEN) {
-                            broken.computeIfAbsent(store.id(), id -> new HashSet<>()).add(other);
-                            broken.computeIfAbsent(other, id -> new HashSet<>()).add(store.id());
-                        }
-                    });
+            ways.forEach((other, score) -> {
+                if (score >= BROKEN) {
+                    broken.computeIfAbsent(store.id(), id -> new HashSet<>()).add(other);
+                    broken.computeIfAbsent(other, id -> new HashSet<>()).add(store.id());
+                }
+            });
         }
         return broken;
     }
@@ -197,10 +196,8 @@ final class SlowNetworkDetector {
         }
         long running =
                 cluster.stores().all().stream()
-                        .filter(
-                                other ->
-                                        !absent.contains(other.id())
-                                                && !slow.containsKey(other.id()))
+                        .filter(other ->
+                                !absent.contains(other.id()) && !slow.containsKey(other.id()))
                         .count();
         if (broken.size() >= running - 1) {
             return true;

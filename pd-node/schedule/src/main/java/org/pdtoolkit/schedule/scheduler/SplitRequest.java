@@ -101,12 +101,11 @@ public final class SplitRequest {
 
     private void split() {
         byRegion(left)
-                .forEach(
-                        (id, keysInside) -> {
-                            if (addSplitOperator(cluster.regions().get(id), keysInside)) {
-                                awaited.addAll(keysInside);
-                            }
-                        });
+                .forEach((id, keysInside) -> {
+                    if (addSplitOperator(cluster.regions().get(id), keysInside)) {
+                        awaited.addAll(keysInside);
+                    }
+                });
     }
 
     /**

@@ -210,11 +210,10 @@ public final class SplitScatter {
                 Region region = cluster.regions().get(operator.regionId());
                 operator.influence(region)
                         .stores()
-                        .forEach(
-                                (store, change) -> {
-                                    counts.addPeers(store, (int) change.regions());
-                                    counts.addLeaders(store, (int) change.leaders());
-                                });
+                        .forEach((store, change) -> {
+                            counts.addPeers(store, (int) change.regions());
+                            counts.addLeaders(store, (int) change.leaders());
+                        });
             }
         }
         return counts;

@@ -79,11 +79,11 @@ class DisabledRulesTest {
             delimiter = '|',
             textBlock =
                     """
-            ENABLE_REMOVE_DOWN_REPLICA | 1 2 3/down 4 | 1*,2,3d | none
-            ENABLE_REPLACE_OFFLINE_REPLICA | 1 2 3/removing 4 | 1*,2,3 | none
-            ENABLE_REPLACE_OFFLINE_REPLICA | 1 2 3/down 4 | 1*,2,3d | replace-down-replica
-            ENABLE_MAKE_UP_REPLICA | 1 2/removing 3 | 1*,2 | replace-offline-replica
-            """)
+                    ENABLE_REMOVE_DOWN_REPLICA | 1 2 3/down 4 | 1*,2,3d | none
+                    ENABLE_REPLACE_OFFLINE_REPLICA | 1 2 3/removing 4 | 1*,2,3 | none
+                    ENABLE_REPLACE_OFFLINE_REPLICA | 1 2 3/down 4 | 1*,2,3d | replace-down-replica
+                    ENABLE_MAKE_UP_REPLICA | 1 2/removing 3 | 1*,2 | replace-offline-replica
+                    """)
     void aSwitchStopsOnlyItsOwnRepair(Setting off, String stores, String peers, String done) {
         assertEquals(
                 done, scenario(stores).with(off, false).nextOperator(peers).replaceAll(" .*", ""));

@@ -109,15 +109,14 @@ class RepairPropertyTest {
 
     private static String state(Region region, Cluster cluster) {
         return region.peers().stream()
-                .map(
-                        peer -> {
-                            Store store = cluster.stores().get(peer.storeId());
-                            boolean leads = peer.id() == region.leader().id();
-                            return store.id()
-                                    + (leads ? "*" : peer.isLearner() ? "L" : "")
-                                    + (region.down(peer.id()) != null ? "d" : "")
-                                    + (store.up() ? "" : "(removing)");
-                        })
+                .map(peer -> {
+                    Store store = cluster.stores().get(peer.storeId());
+                    boolean leads = peer.id() == region.leader().id();
+                    return store.id()
+                            + (leads ? "*" : peer.isLearner() ? "L" : "")
+                            + (region.down(peer.id()) != null ? "d" : "")
+                            + (store.up() ? "" : "(removing)");
+                })
                 .toList()
                 .toString();
     }

@@ -33,21 +33,21 @@ class RegionStatisticsTest {
             delimiter = '|',
             textBlock =
                     """
-            PEERS       | MIB | KEYS    | CONDITIONS
-            {1*,2,3}    | 100 | 1       |
-            {1*,2}      | 100 | 1       | miss-peer
-            {1*,2,3,5}  | 100 | 1       | extra-peer
-            {1*,2d,3p}  | 100 | 1       | down-peer pending-peer
-            {1*,2,4}    | 100 | 1       | offline-peer
-            {1*,2,3L}   | 100 | 1       | learner-peer
-            {1*w,2,3}   | 100 | 1       | witness-leader
-            {1*,2,3}    | 1   | 1       | empty-region undersized-region
-            {1*,2,3}    | 54  | 540000  | undersized-region
-            {1*,2,3}    | 54  | 540001  |
-            {1*,2,3}    | 143 | 1439999 |
-            {1*,2,3}    | 144 | 1       | oversized-region
-            {1*,2,3}    | 100 | 1440000 | oversized-region
-            """)
+                    PEERS       | MIB | KEYS    | CONDITIONS
+                    {1*,2,3}    | 100 | 1       |
+                    {1*,2}      | 100 | 1       | miss-peer
+                    {1*,2,3,5}  | 100 | 1       | extra-peer
+                    {1*,2d,3p}  | 100 | 1       | down-peer pending-peer
+                    {1*,2,4}    | 100 | 1       | offline-peer
+                    {1*,2,3L}   | 100 | 1       | learner-peer
+                    {1*w,2,3}   | 100 | 1       | witness-leader
+                    {1*,2,3}    | 1   | 1       | empty-region undersized-region
+                    {1*,2,3}    | 54  | 540000  | undersized-region
+                    {1*,2,3}    | 54  | 540001  |
+                    {1*,2,3}    | 143 | 1439999 |
+                    {1*,2,3}    | 144 | 1       | oversized-region
+                    {1*,2,3}    | 100 | 1440000 | oversized-region
+                    """)
     void listsRegionsByCondition(String peers, long mib, long keys, String conditions) {
         Fixture.stores(cluster, 5);
         Store store = cluster.stores().get(4);
@@ -72,15 +72,15 @@ class RegionStatisticsTest {
             delimiter = '|',
             textBlock =
                     """
-            PEERS     | LEVEL
-            {1*}      | zone
-            {1*,5}    | zone
-            {1*,2}    | host
-            {1*,2,5}  | host
-            {1*,3}    | none
-            {1*,3,5}  | none
-            {1*,2,9L} | host
-            """)
+                    PEERS     | LEVEL
+                    {1*}      | zone
+                    {1*,5}    | zone
+                    {1*,2}    | host
+                    {1*,2,5}  | host
+                    {1*,3}    | none
+                    {1*,3,5}  | none
+                    {1*,2,9L} | host
+                    """)
     void aRegionIsAsIsolatedAsItsTwoClosestPeers(String peers, String level) {
         Fixture.store(cluster, 1, Map.of("zone", "a", "host", "x"));
         Fixture.store(cluster, 2, Map.of("zone", "a", "host", "y"));

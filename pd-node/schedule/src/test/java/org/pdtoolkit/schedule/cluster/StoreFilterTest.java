@@ -99,26 +99,26 @@ class StoreFilterTest {
             useHeadersInDisplayName = true,
             delimiter = '|',
             textBlock =
-                    """
-            ID | STATES       | L_SOURCE     | L_TARGET     | R_SOURCE | R_TARGET     | SCATTER
-            -  | up           |              |              |          |              |
-            L1 | silent 5m    | Disconnected | Disconnected |          | Disconnected | Disconnected
-            L2 | busy         |              | Busy         | Busy     | Busy         | Busy
-            L3 | busy,removed | Removed      | Removed      | Busy     | Removed      | Removed
-            -  | removing     |              | Removing     |          | Removing     | Removing
-            -  | silent 31m   | Down         | Down         |          | Down         | Down
-            -  | leaders in   |              | RejectLeader |          |              |
-            -  | leaders out  | RejectLeader |              |          |              |
-            L4 | slow         |              | RejectLeader |          |              |
-            L4 | stopping     |              | RejectLeader |          |              |
-            L4 | trend        |              | RejectLeader |          |              |
-            -  | sends 65     |              |              | Snapshot | Snapshot     |
-            -  | receives 65  |              |              | Snapshot | Snapshot     |
-            -  | add limit    |              |              |          | Add          |
-            -  | remove limit |              |              | Remove   |              |
-            -  | 65 pending   |              |              |          | Pending      |
-            -  | no leaders   |              | RejectLeader |          |              |
-            """)
+"""
+ID | STATES       | L_SOURCE     | L_TARGET     | R_SOURCE | R_TARGET     | SCATTER
+-  | up           |              |              |          |              |
+L1 | silent 5m    | Disconnected | Disconnected |          | Disconnected | Disconnected
+L2 | busy         |              | Busy         | Busy     | Busy         | Busy
+L3 | busy,removed | Removed      | Removed      | Busy     | Removed      | Removed
+-  | removing     |              | Removing     |          | Removing     | Removing
+-  | silent 31m   | Down         | Down         |          | Down         | Down
+-  | leaders in   |              | RejectLeader |          |              |
+-  | leaders out  | RejectLeader |              |          |              |
+L4 | slow         |              | RejectLeader |          |              |
+L4 | stopping     |              | RejectLeader |          |              |
+L4 | trend        |              | RejectLeader |          |              |
+-  | sends 65     |              |              | Snapshot | Snapshot     |
+-  | receives 65  |              |              | Snapshot | Snapshot     |
+-  | add limit    |              |              |          | Add          |
+-  | remove limit |              |              | Remove   |              |
+-  | 65 pending   |              |              |          | Pending      |
+-  | no leaders   |              | RejectLeader |          |              |
+""")
     void eachStateExcludesAStoreFromSomeRoles(
             String id,
             String states,
@@ -181,13 +181,13 @@ class StoreFilterTest {
             delimiter = '|',
             textBlock =
                     """
-            ID | CAPACITY_GIB | FREE_GIB | REGIONS | LOW
-            L9 | 128          | 16       | 0       | false
-            L9 | 128          | 16       | 101     | true
-            L9 | 128          | 32       | 101     | false
-            L9 | 0            | 32       | 101     | false
-            -  | 30           | 5        | 0       | true
-            """)
+                    ID | CAPACITY_GIB | FREE_GIB | REGIONS | LOW
+                    L9 | 128          | 16       | 0       | false
+                    L9 | 128          | 16       | 101     | true
+                    L9 | 128          | 32       | 101     | false
+                    L9 | 0            | 32       | 101     | false
+                    -  | 30           | 5        | 0       | true
+                    """)
     void aStoreWithFewRegionsIsNotLowOnSpace(
             String id, long capacity, long free, int regions, boolean low) {
         regions(regions, "{1*}");

@@ -43,17 +43,17 @@ class StoreScoresTest {
             delimiter = '|',
             textBlock =
                     """
-            ID | VERSION | CAPACITY | AVAILABLE | USED | SIZE   | DELTA | SCORE
-            K1 | v2      | 1000      | 500      | 500  | 512000 | 0     | 737137.258
-            K2 | v2      | 1000      | 250      | 750  | 768000 | 0     | 1384534.853
-            K2 | v2      | 1000      | 100      | 900  | 921600 | 0     | 5002551343.94
-            K3 | v2      | 1000      | 500      | 500  | 512000 | 96    | 737303.690
-            K3 | v2      | 1000      | 500      | 500  | 512000 | -96   | 736970.847
-            K4 | v1      | 1         | 0.5      | 0.5  | 600    | 0     | 600
-            K4 | v1      | 1         | 0.1953125| 0.8  | 900    | 0     | 1073741624
-            # the negative delta exceeds the size
-            -  | v2      | 1000      | 1000     | 0    | 5      | -6    | 5
-            """)
+                    ID | VERSION | CAPACITY | AVAILABLE | USED | SIZE   | DELTA | SCORE
+                    K1 | v2      | 1000      | 500      | 500  | 512000 | 0     | 737137.258
+                    K2 | v2      | 1000      | 250      | 750  | 768000 | 0     | 1384534.853
+                    K2 | v2      | 1000      | 100      | 900  | 921600 | 0     | 5002551343.94
+                    K3 | v2      | 1000      | 500      | 500  | 512000 | 96    | 737303.690
+                    K3 | v2      | 1000      | 500      | 500  | 512000 | -96   | 736970.847
+                    K4 | v1      | 1         | 0.5      | 0.5  | 600    | 0     | 600
+                    K4 | v1      | 1         | 0.1953125| 0.8  | 900    | 0     | 1073741624
+                    # the negative delta exceeds the size
+                    -  | v2      | 1000      | 1000     | 0    | 5      | -6    | 5
+                    """)
     void aRegionScoreGrowsWithSizeAndShrinkingSpace(
             String id,
             String version,
@@ -78,16 +78,16 @@ class StoreScoresTest {
             delimiter = '|',
             textBlock =
                     """
-            ID | FREE_A | ALL_A | FACTOR_A | FREE_B | ALL_B | FACTOR_B | DELTA
-            K5 | 10     | 1000  | 1.4      | 10     | 100   | 1.4      | 0
-            K6 | 60     | 100   | 1        | 80     | 100   | 2        | 0
-            # the same free ratio on a smaller disk
-            -  | 20     | 100   | 1.4      | 200    | 1000  | 1.4      | 0
-            -  | 10     | 100   | 1.5      | 10     | 100   | 1.4      | 0
-            -  | 2      | 100   | 3        | 100    | 10000 | 3        | 0
-            # an old store and a new one whose disk holds hardly any regions yet
-            -  | 2000   | 3000  | 3        | 2900   | 3000  | 0.03     | 80000
-            """)
+                    ID | FREE_A | ALL_A | FACTOR_A | FREE_B | ALL_B | FACTOR_B | DELTA
+                    K5 | 10     | 1000  | 1.4      | 10     | 100   | 1.4      | 0
+                    K6 | 60     | 100   | 1        | 80     | 100   | 2        | 0
+                    # the same free ratio on a smaller disk
+                    -  | 20     | 100   | 1.4      | 200    | 1000  | 1.4      | 0
+                    -  | 10     | 100   | 1.5      | 10     | 100   | 1.4      | 0
+                    -  | 2      | 100   | 3        | 100    | 10000 | 3        | 0
+                    # an old store and a new one whose disk holds hardly any regions yet
+                    -  | 2000   | 3000  | 3        | 2900   | 3000  | 0.03     | 80000
+                    """)
     void theFullerOfTwoStoresScoresHigher(
             String id,
             double freeA,

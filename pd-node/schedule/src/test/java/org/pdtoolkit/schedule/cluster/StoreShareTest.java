@@ -21,24 +21,24 @@ class StoreShareTest {
             useHeadersInDisplayName = true,
             delimiter = '|',
             textBlock =
-                    """
-            ID | STORES                                               | COUNT | STORE | WEIGHT
-            P1 | 1.1.1 2.2.2 3.3.3 1.1.1 1.2.2 1.3.3                  | 3     | 2     | 1/3
-            P1 | 1.1.1 2.2.2 3.3.3 1.1.1 1.2.2 1.3.3                  | 3     | 1     | 1/12
-            # a label that is not set
-            -  | 1.1.1 2 3 1.2.1 1.3.1                                | 3     | 2     | 1/3
-            -  | 1.1.1 2 3 1.2.1 1.3.1                                | 3     | 1     | 1/9
-            # two top-level locations, five second-level locations, five replicas
-            -  | 1.1 1.2 1.3 2.4.5 2.4.6 2.5 1.1.7 2.4.8 2.4.9 2.5.10 | 5     | 7     | 1/10
-            -  | 1.1 1.2 1.3 2.4.5 2.4.6 2.5 1.1.7 2.4.8 2.4.9 2.5.10 | 5     | 8     | 1/20
-            # the second level has as many locations as there are replicas
-            -  | 1.1.1 1.1.2 1.2.3 2.1.4                              | 3     | 1     | 1/6
-            -  | 1.1.1 1.1.2 1.2.3 2.1.4                              | 3     | 3     | 1/3
-            # only the first label level is used
-            -  | 1.1 1.2 2.3 2.4                                      | 3     | 1     | 1/4
-            # all stores share one location
-            -  | 1 1 1 1                                              | 3     | 1     | 1/4
-            """)
+"""
+ID | STORES                                               | COUNT | STORE | WEIGHT
+P1 | 1.1.1 2.2.2 3.3.3 1.1.1 1.2.2 1.3.3                  | 3     | 2     | 1/3
+P1 | 1.1.1 2.2.2 3.3.3 1.1.1 1.2.2 1.3.3                  | 3     | 1     | 1/12
+# a label that is not set
+-  | 1.1.1 2 3 1.2.1 1.3.1                                | 3     | 2     | 1/3
+-  | 1.1.1 2 3 1.2.1 1.3.1                                | 3     | 1     | 1/9
+# two top-level locations, five second-level locations, five replicas
+-  | 1.1 1.2 1.3 2.4.5 2.4.6 2.5 1.1.7 2.4.8 2.4.9 2.5.10 | 5     | 7     | 1/10
+-  | 1.1 1.2 1.3 2.4.5 2.4.6 2.5 1.1.7 2.4.8 2.4.9 2.5.10 | 5     | 8     | 1/20
+# the second level has as many locations as there are replicas
+-  | 1.1.1 1.1.2 1.2.3 2.1.4                              | 3     | 1     | 1/6
+-  | 1.1.1 1.1.2 1.2.3 2.1.4                              | 3     | 3     | 1/3
+# only the first label level is used
+-  | 1.1 1.2 2.3 2.4                                      | 3     | 1     | 1/4
+# all stores share one location
+-  | 1 1 1 1                                              | 3     | 1     | 1/4
+""")
     void locationsGetEqualShares(String id, String stores, int count, int store, String weight) {
         Cluster cluster = Fixture.cluster();
         List<String> labels = List.of("dc", "zone", "host");

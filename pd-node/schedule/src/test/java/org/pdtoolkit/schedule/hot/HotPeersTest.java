@@ -97,16 +97,16 @@ class HotPeersTest {
             delimiter = '|',
             textBlock =
                     """
-            BYTES | KEYS | QUERIES | SECONDS | DEGREES
-            1023  | 31   | 31      | 60      | - - - -
-            1024  | 0    | 0       | 60      | 1 1 1 -
-            0     | 32   | 0       | 60      | 1 1 1 -
-            0     | 0    | 32      | 60      | 1 1 1 -
-            # less than a minute proves nothing yet
-            9000  | 0    | 0       | 59      | 0 0 0 -
-            # too short for a rate
-            9000  | 0    | 0       | 2       | - - - -
-            """)
+                    BYTES | KEYS | QUERIES | SECONDS | DEGREES
+                    1023  | 31   | 31      | 60      | - - - -
+                    1024  | 0    | 0       | 60      | 1 1 1 -
+                    0     | 32   | 0       | 60      | 1 1 1 -
+                    0     | 0    | 32      | 60      | 1 1 1 -
+                    # less than a minute proves nothing yet
+                    9000  | 0    | 0       | 59      | 0 0 0 -
+                    # too short for a rate
+                    9000  | 0    | 0       | 2       | - - - -
+                    """)
     void peerIsHotIfAnyWriteDimensionIsHigh(
             long bytes, long keys, long queries, long seconds, String degrees) {
         wrote(put(1, "{1*,2,3}"), bytes, keys, queries, seconds);
@@ -246,20 +246,20 @@ class HotPeersTest {
             delimiter = '|',
             textBlock =
                     """
-            TRAFFIC | LEADERS | ENGINE          | PAUSED | EXPECTED
-            READ    | false   |                 | false  | 200 0
-            READ    | true    |                 | false  | 200 0
-            WRITE   | false   |                 | false  | 100 1
-            # what leaders write is known from the hot ones only
-            WRITE   | true    |                 | false  | 4096 1
-            WRITE   | true    |                 | true   | none
-            WRITE   | false   |                 | true   | 100 1
-            # from the reports of its regions
-            WRITE   | false   | tiflash         | false  | 4096 1
-            WRITE   | true    | tiflash         | false  | none
-            READ    | false   | tiflash         | false  | 0 0
-            WRITE   | false   | tiflash_compute | false  | none
-            """)
+                    TRAFFIC | LEADERS | ENGINE          | PAUSED | EXPECTED
+                    READ    | false   |                 | false  | 200 0
+                    READ    | true    |                 | false  | 200 0
+                    WRITE   | false   |                 | false  | 100 1
+                    # what leaders write is known from the hot ones only
+                    WRITE   | true    |                 | false  | 4096 1
+                    WRITE   | true    |                 | true   | none
+                    WRITE   | false   |                 | true   | 100 1
+                    # from the reports of its regions
+                    WRITE   | false   | tiflash         | false  | 4096 1
+                    WRITE   | true    | tiflash         | false  | none
+                    READ    | false   | tiflash         | false  | 0 0
+                    WRITE   | false   | tiflash_compute | false  | none
+                    """)
     void storeLoadDependsOnTheKindOfLoad(
             Traffic traffic, boolean leaders, String engine, boolean paused, String expected) {
         Fixture.store(cluster, 1, engine == null ? Map.of() : Map.of("engine", engine));

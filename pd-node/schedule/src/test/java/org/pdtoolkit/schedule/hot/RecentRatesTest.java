@@ -16,19 +16,19 @@ class RecentRatesTest {
             delimiter = '|',
             textBlock =
                     """
-            REPORTS                                | RATE
-            90/9                                   | 0
-            90/9 10/1                              | 10
-            100/10                                 | 10
-            100/10 200/10                          | 15
-            100/10 200/10 900/10                   | 20
-            100/10 100/10 100/10 900/10 900/10     | 10
-            # the sixth pushes the first one out
-            100/10 100/10 100/10 900/10 900/10 900/10 | 90
-            # half of the older report lies in the last ten seconds
-            300/10 100/5                           | 27.5
-            1200/20                                | 60
-            """)
+                    REPORTS                                | RATE
+                    90/9                                   | 0
+                    90/9 10/1                              | 10
+                    100/10                                 | 10
+                    100/10 200/10                          | 15
+                    100/10 200/10 900/10                   | 20
+                    100/10 100/10 100/10 900/10 900/10     | 10
+                    # the sixth pushes the first one out
+                    100/10 100/10 100/10 900/10 900/10 900/10 | 90
+                    # half of the older report lies in the last ten seconds
+                    300/10 100/5                           | 27.5
+                    1200/20                                | 60
+                    """)
     void spikesDoNotCount(String reports, double rate) {
         RecentRates rates = new RecentRates(10);
         for (String report : reports.split(" ")) {

@@ -103,36 +103,36 @@ class OutageCheckTest {
             delimiter = '|',
             textBlock =
                     """
-            1*,2,3          | 1   |
-            1*,2,3          | 1 2 | majority []
-            1*,2            | 2   | majority []
-            1*,2,3,4,5      | 1 2 |
-            1*,2,3L,4L      | 2   | majority []
-            1*,2,3,4L       | 1 4 |
-            1*,2,6          | 1   | store_down [6]
-            1*,2,6          | 6   |
-            1*,2,99         | 1   | store_down [99]
-            1*,2,7          | 1   | store_silent [7]
-            1*,2,8          | 1   | store_unknown [8]
-            1*,2,9          | 1   | maintenance [9]
-            1*,2,9          | 9   |
-            1*,2,3d         | 1   | down_peer [3]
-            1*,2,3p         | 1   | pending_peer [3]
-            1*,2,3p         | 3   |
-            1*,2p,3p        | 4   |
-            1*,6,7          | 4   | store_silent [7]
-            1*,6,99         | 4   | no_quorum [6, 99]
-            1*,2,3w         | 1   |
-            1*,2w,3w        | 1   | witness []
-            1*,2,3D,4I      | 1   |
-            1*,2,3D,4I      | 3 4 |
-            1*,2,3D,4I      | 1 3 | joint_state []
-            1*,2,3D,4I      | 1 4 | joint_state []
-            1*,2,3,11L      | 11  | last_tiflash_replica []
-            1*,2,3,11L,12L  | 11  |
-            1*,2,3,11L,12Lp | 11  | last_tiflash_replica []
-            1*,2,3          | 99  | no_such_store [99]
-            """)
+                    1*,2,3          | 1   |
+                    1*,2,3          | 1 2 | majority []
+                    1*,2            | 2   | majority []
+                    1*,2,3,4,5      | 1 2 |
+                    1*,2,3L,4L      | 2   | majority []
+                    1*,2,3,4L       | 1 4 |
+                    1*,2,6          | 1   | store_down [6]
+                    1*,2,6          | 6   |
+                    1*,2,99         | 1   | store_down [99]
+                    1*,2,7          | 1   | store_silent [7]
+                    1*,2,8          | 1   | store_unknown [8]
+                    1*,2,9          | 1   | maintenance [9]
+                    1*,2,9          | 9   |
+                    1*,2,3d         | 1   | down_peer [3]
+                    1*,2,3p         | 1   | pending_peer [3]
+                    1*,2,3p         | 3   |
+                    1*,2p,3p        | 4   |
+                    1*,6,7          | 4   | store_silent [7]
+                    1*,6,99         | 4   | no_quorum [6, 99]
+                    1*,2,3w         | 1   |
+                    1*,2w,3w        | 1   | witness []
+                    1*,2,3D,4I      | 1   |
+                    1*,2,3D,4I      | 3 4 |
+                    1*,2,3D,4I      | 1 3 | joint_state []
+                    1*,2,3D,4I      | 1 4 | joint_state []
+                    1*,2,3,11L      | 11  | last_tiflash_replica []
+                    1*,2,3,11L,12L  | 11  |
+                    1*,2,3,11L,12Lp | 11  | last_tiflash_replica []
+                    1*,2,3          | 99  | no_such_store [99]
+                    """)
     void namesTheCauseAndTheStoresAtFault(String peers, String stop, String expected) {
         cluster.regions().put(Fixture.region(100, peers));
 

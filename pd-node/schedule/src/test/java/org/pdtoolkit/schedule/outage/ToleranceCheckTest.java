@@ -73,12 +73,12 @@ class ToleranceCheckTest {
             delimiter = '|',
             textBlock =
                     """
-            1*,2,3,4,5 | 1*,2,3,4,5,6,7 | 2
-            1*,2,3,4,5 | 1*,2,3,4       | 1
-            1*,2,3     | 1*,2,3,4,5     | 1
-            1*,2,3,4,5 | 1*,2,3,4L,5L   | 1
-            1*,2,3,4,5 | 1*,2           | 0
-            """)
+                    1*,2,3,4,5 | 1*,2,3,4,5,6,7 | 2
+                    1*,2,3,4,5 | 1*,2,3,4       | 1
+                    1*,2,3     | 1*,2,3,4,5     | 1
+                    1*,2,3,4,5 | 1*,2,3,4L,5L   | 1
+                    1*,2,3,4,5 | 1*,2           | 0
+                    """)
     void theRegionWithTheFewestVotersDecides(String first, String second, int survives) {
         Fixture.stores(cluster, 7);
 

@@ -22,19 +22,19 @@ class StoreLivenessTest {
             delimiter = '|',
             textBlock =
                     """
-            REGION              | ELECTS | WITHOUT
-            {1*,2,4}            | true   |
-            {1*,4,5}            | false  | 4 5
-            {1*,4}              | false  | 4
-            {1*,2,4,5}          | false  | 4 5
-            # failed learners do not vote, but are listed too
-            {1L,2L,4*}          | false  | 4
-            {1*,2,3,4L,5L}      | true   |
-            # both halves of a joint state need a quorum
-            {1*,2I,3I,4D,5D}    | false  |
-            {1*,2D,3D,4I,5I}    | false  | 4 5
-            {1*,2,3I,4D}        | true   |
-            """)
+                    REGION              | ELECTS | WITHOUT
+                    {1*,2,4}            | true   |
+                    {1*,4,5}            | false  | 4 5
+                    {1*,4}              | false  | 4
+                    {1*,2,4,5}          | false  | 4 5
+                    # failed learners do not vote, but are listed too
+                    {1L,2L,4*}          | false  | 4
+                    {1*,2,3,4L,5L}      | true   |
+                    # both halves of a joint state need a quorum
+                    {1*,2I,3I,4D,5D}    | false  |
+                    {1*,2D,3D,4I,5I}    | false  | 4 5
+                    {1*,2,3I,4D}        | true   |
+                    """)
     void aRegionCanElectWithALiveMajority(String peers, boolean elects, String without) {
         Region region = Fixture.region(1, peers);
         assertEquals(elects, survivors.canElect(region));

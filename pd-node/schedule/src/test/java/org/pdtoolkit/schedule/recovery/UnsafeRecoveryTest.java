@@ -180,7 +180,7 @@ class UnsafeRecoveryTest {
             cluster.regions().put(right);
         }
         List<String> infos = recover();
-        assertEquals("Unsafe recovery Finished", infos.get(infos.size() - 1), "" + infos);
+        assertEquals("Unsafe recovery Finished", infos.getLast(), "" + infos);
         everythingServes();
     }
 
@@ -275,7 +275,7 @@ class UnsafeRecoveryTest {
             stores.heartbeats(recovery);
         }
         List<Event> events = recovery.show();
-        return events.get(events.size() - 1).info();
+        return events.getLast().info();
     }
 
     private static Request autoDetect(boolean disableParanoidCheck) {

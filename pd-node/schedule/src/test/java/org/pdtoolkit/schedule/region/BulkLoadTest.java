@@ -55,7 +55,7 @@ class BulkLoadTest {
                         .reported(random.nextInt(3) == 0)
                         .flow(new RegionFlow(random.nextInt(3), 5, 600, 60, 0, 0, 0, 0, 60));
         if (!peers.isEmpty() && random.nextBoolean()) {
-            region.leader(peers.get(0)).pending(peers.get(peers.size() - 1));
+            region.leader(peers.get(0)).pending(peers.getLast());
         }
         return region.build();
     }

@@ -30,11 +30,10 @@ class KeyOrderTest {
         int[] order =
                 KeyOrder.ofRegions(
                         Arrays.stream(keys)
-                                .map(
-                                        key ->
-                                                Region.builder(1)
-                                                        .span(new KeySpan(key, Bytes.EMPTY))
-                                                        .build())
+                                .map(key ->
+                                        Region.builder(1)
+                                                .span(new KeySpan(key, Bytes.EMPTY))
+                                                .build())
                                 .toArray(Region[]::new));
 
         assertEquals(count, Arrays.stream(order).distinct().count());

@@ -252,18 +252,17 @@ class RegionIndexPropertyTest {
         index.put(first.build());
         shown.set(index.snapshot());
         CompletableFuture<Integer> reader =
-                CompletableFuture.supplyAsync(
-                        () -> {
-                            int largest = 0;
-                            for (RegionReader now = shown.get(); now != null; now = shown.get()) {
-                                assertEquals(List.of(), now.holes());
-                                int[] counted = new int[1];
-                                now.each(region -> counted[0]++);
-                                assertEquals(now.size(), counted[0]);
-                                largest = Math.max(largest, counted[0]);
-                            }
-                            return largest;
-                        });
+                CompletableFuture.supplyAsync(() -> {
+                    int largest = 0;
+                    for (RegionReader now = shown.get(); now != null; now = shown.get()) {
+                        assertEquals(List.of(), now.holes());
+                        int[] counted = new int[1];
+                        now.each(region -> counted[0]++);
+                        assertEquals(now.size(), counted[0]);
+                        largest = Math.max(largest, counted[0]);
+                    }
+                    return largest;
+                });
         try {
             for (int step = 2; step < 30_000; step++) {
                 Region region = index.at(key(chance.nextInt(10_000)));

@@ -111,18 +111,18 @@ class RegionIndexTest {
             delimiter = '|',
             textBlock =
                     """
-            VERSION | CONF_VER | TERM | OUT_OF_DATE
-            5       | 3        | 7    | false
-            5       | 3        | 8    | false
-            5       | 3        | 6    | true
-            # the store does not report terms
-            5       | 3        | 0    | false
-            4       | 3        | 9    | true
-            5       | 2        | 9    | true
-            6       | 2        | 9    | true
-            # recreated by unsafe recovery
-            1       | 1        | 1    | false
-            """)
+                    VERSION | CONF_VER | TERM | OUT_OF_DATE
+                    5       | 3        | 7    | false
+                    5       | 3        | 8    | false
+                    5       | 3        | 6    | true
+                    # the store does not report terms
+                    5       | 3        | 0    | false
+                    4       | 3        | 9    | true
+                    5       | 2        | 9    | true
+                    6       | 2        | 9    | true
+                    # recreated by unsafe recovery
+                    1       | 1        | 1    | false
+                    """)
     void aReportIsComparedWithTheKnownRegion(
             long version, long confVer, long term, boolean outOfDate) {
         index.put(report(5, 3, 7, 10));
@@ -228,10 +228,8 @@ class RegionIndexTest {
         }
         Runnable heartbeats =
                 () ->
-                        index.each(
-                                region ->
-                                        region.overwriteFlow(
-                                                RegionFlow.ofSize(random.nextInt(1_000), 0)));
+                        index.each(region ->
+                                region.overwriteFlow(RegionFlow.ofSize(random.nextInt(1_000), 0)));
 
         List<Region> largest =
                 index.largest(
@@ -314,7 +312,7 @@ class RegionIndexTest {
         while (walked.size() < all.size()) {
             List<Region> part = index.page(last, 1 + random.nextInt(90));
             walked.addAll(part);
-            last = part.get(part.size() - 1);
+            last = part.getLast();
             // Remove the page's last region, to check that the next page still continues after it.
             index.remove(last.id());
         }

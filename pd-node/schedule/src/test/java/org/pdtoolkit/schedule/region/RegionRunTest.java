@@ -28,19 +28,18 @@ class RegionRunTest {
                         region(7, "b4", "", 0));
         List<String> runs = new ArrayList<>();
         RegionRun.all(regions.iterator(), region -> region.id() != 2, 1)
-                .forEachRemaining(
-                        run ->
-                                runs.add(
-                                        run.span().start().toUtf8()
-                                                + "-"
-                                                + run.span().end().toUtf8()
-                                                + " "
-                                                + List.of(
-                                                        run.regions(),
-                                                        run.unreported(),
-                                                        run.sizeMib(),
-                                                        run.write(),
-                                                        run.read())));
+                .forEachRemaining(run ->
+                        runs.add(
+                                run.span().start().toUtf8()
+                                        + "-"
+                                        + run.span().end().toUtf8()
+                                        + " "
+                                        + List.of(
+                                                run.regions(),
+                                                run.unreported(),
+                                                run.sizeMib(),
+                                                run.write(),
+                                                run.read())));
         String single = " [1, 0, 10, 10, 1]";
         assertEquals(
                 List.of(

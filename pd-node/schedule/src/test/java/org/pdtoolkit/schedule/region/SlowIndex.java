@@ -38,11 +38,10 @@ final class SlowIndex {
         }
         return regions.stream()
                 .filter(known -> known.id() == candidate.id())
-                .filter(
-                        known ->
-                                known.epoch().version() > epoch.version()
-                                        || known.epoch().confVer() > epoch.confVer()
-                                        || candidate.term() != 0 && known.term() > candidate.term())
+                .filter(known ->
+                        known.epoch().version() > epoch.version()
+                                || known.epoch().confVer() > epoch.confVer()
+                                || candidate.term() != 0 && known.term() > candidate.term())
                 .findFirst()
                 .orElse(null);
     }

@@ -22,12 +22,12 @@ class TableKeyTest {
             delimiter = '|',
             textBlock =
                     """
-            RAW              | ENCODED
-            ''               | 0000000000000000f7
-            010203           | 0102030000000000fa
-            01020300         | 0102030000000000fb
-            0102030405060708 | 0102030405060708ff0000000000000000f7
-            """)
+                    RAW              | ENCODED
+                    ''               | 0000000000000000f7
+                    010203           | 0102030000000000fa
+                    01020300         | 0102030000000000fb
+                    0102030405060708 | 0102030405060708ff0000000000000000f7
+                    """)
     void keysAreEncodedInGroups(String raw, String encoded) {
         assertEquals(hex(encoded), EncodedKey.encode(hex(raw)));
         assertEquals(hex(raw), EncodedKey.decode(hex(encoded)));
@@ -39,12 +39,12 @@ class TableKeyTest {
             delimiter = '|',
             textBlock =
                     """
-            RAW KEY                                  | KEYSPACE | TABLE | IN AN INDEX
-            748000000000000005                       | ''       | 5     | false
-            7480000000000000055f72                   | ''       | 5     | false
-            7480000000000000055f698000000000000002   | ''       | 5     | true
-            7800000174800000000000000a               | 78000001 | 10    | false
-            """)
+                    RAW KEY                                  | KEYSPACE | TABLE | IN AN INDEX
+                    748000000000000005                       | ''       | 5     | false
+                    7480000000000000055f72                   | ''       | 5     | false
+                    7480000000000000055f698000000000000002   | ''       | 5     | true
+                    7800000174800000000000000a               | 78000001 | 10    | false
+                    """)
     void parsesTheTableOfAKey(String raw, String keyspace, long table, boolean index) {
         Bytes encoded = EncodedKey.encode(hex(raw));
         TableKey key = TableKey.of(encoded);

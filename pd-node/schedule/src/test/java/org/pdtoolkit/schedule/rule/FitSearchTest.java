@@ -108,12 +108,11 @@ class FitSearchTest {
             this.rules = rules;
             peers = new ArrayList<>();
             IntStream.of(0, 1, 2)
-                    .forEach(
-                            illness ->
-                                    region.peers().stream()
-                                            .filter(peer -> illness(peer) == illness)
-                                            .sorted((a, b) -> Long.compare(a.id(), b.id()))
-                                            .forEach(peers::add));
+                    .forEach(illness ->
+                            region.peers().stream()
+                                    .filter(peer -> illness(peer) == illness)
+                                    .sorted((a, b) -> Long.compare(a.id(), b.id()))
+                                    .forEach(peers::add));
         }
 
         private int illness(Peer peer) {
@@ -162,16 +161,15 @@ class FitSearchTest {
         private double[] score(Rule rule, List<Peer> picked) {
             long rightRole =
                     picked.stream()
-                            .filter(
-                                    peer -> {
-                                        boolean leads = peer.equals(region.leader());
-                                        return switch (rule.role()) {
-                                            case VOTER -> !peer.isLearner();
-                                            case LEADER -> leads;
-                                            case FOLLOWER -> !leads && !peer.isLearner();
-                                            case LEARNER -> peer.isLearner();
-                                        };
-                                    })
+                            .filter(peer -> {
+                                boolean leads = peer.equals(region.leader());
+                                return switch (rule.role()) {
+                                    case VOTER -> !peer.isLearner();
+                                    case LEADER -> leads;
+                                    case FOLLOWER -> !leads && !peer.isLearner();
+                                    case LEARNER -> peer.isLearner();
+                                };
+                            })
                             .count();
             List<Store> places =
                     picked.stream().map(peer -> cluster.stores().get(peer.storeId())).toList();

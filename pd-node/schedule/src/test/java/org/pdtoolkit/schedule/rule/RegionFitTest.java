@@ -62,12 +62,11 @@ class RegionFitTest {
         RegionFit fit = fit(peers, rules);
         String found =
                 fit.rules().stream()
-                        .map(
-                                f ->
-                                        stores(f.peers())
-                                                + (f.otherRole().isEmpty()
-                                                        ? ""
-                                                        : " (" + stores(f.otherRole()) + ")"))
+                        .map(f ->
+                                stores(f.peers())
+                                        + (f.otherRole().isEmpty()
+                                                ? ""
+                                                : " (" + stores(f.otherRole()) + ")"))
                         .collect(Collectors.joining(" / "));
         assertEquals(served, found.strip());
         List<Peer> all = new ArrayList<>(fit.orphans());

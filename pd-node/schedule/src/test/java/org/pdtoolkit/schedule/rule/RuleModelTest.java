@@ -56,11 +56,10 @@ class RuleModelTest {
         List<Rule> applied(Bytes key) {
             List<Rule> left = new ArrayList<>();
             for (Rule rule : at(key)) {
-                left.removeIf(
-                        earlier ->
-                                earlier.groupId().equals(rule.groupId())
-                                        ? rule.override()
-                                        : group(rule).override());
+                left.removeIf(earlier ->
+                        earlier.groupId().equals(rule.groupId())
+                                ? rule.override()
+                                : group(rule).override());
                 left.add(rule);
             }
             return left;

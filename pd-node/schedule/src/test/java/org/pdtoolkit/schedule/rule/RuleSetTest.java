@@ -110,13 +110,12 @@ class RuleSetTest {
         assertEquals(
                 matching,
                 Stream.of("engine=e1", "k1=v1", "$foo=bar", "zone=zone1", "zone=zone2")
-                        .filter(
-                                label -> {
-                                    String[] parts = label.split("=", -1);
-                                    Map<String, String> labels = Map.of(parts[0], parts[1]);
-                                    return LabelConstraint.allMatch(
-                                            StoreInfo.of(1, "a", labels), constraints);
-                                })
+                        .filter(label -> {
+                            String[] parts = label.split("=", -1);
+                            Map<String, String> labels = Map.of(parts[0], parts[1]);
+                            return LabelConstraint.allMatch(
+                                    StoreInfo.of(1, "a", labels), constraints);
+                        })
                         .collect(Collectors.joining(" ")));
     }
 

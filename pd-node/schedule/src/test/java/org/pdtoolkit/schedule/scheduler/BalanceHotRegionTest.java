@@ -125,10 +125,10 @@ class BalanceHotRegionTest {
             delimiter = '|',
             textBlock =
                     """
-            ID | STORES                            | EXPECTED
-            H5 | 10.05/10.05 9.15/9.15 10.0/10.0   | none
-            -  | 10.05/10.05 7.15/7.15 10.0/10.0   | r1 TL1>2
-            """)
+                    ID | STORES                            | EXPECTED
+                    H5 | 10.05/10.05 9.15/9.15 10.0/10.0   | none
+                    -  | 10.05/10.05 7.15/7.15 10.0/10.0   | r1 TL1>2
+                    """)
     void storesThatAreNearlyEvenAreLeftAlone(String id, String rates, String expected) {
         stores(false, rates);
         region(1, "{1*,2,3}", false, "0.3/0.3");
@@ -143,22 +143,22 @@ class BalanceHotRegionTest {
             useHeadersInDisplayName = true,
             delimiter = '|',
             textBlock =
-                    """
-            KIND        | RANK | STORES     | REGION   | STATE    | EXPECTED
-            WRITE_PEER  | v2   | 20 10 10 2 | {1*,2,3} |          | AL4 ENTER{+4 -1} TL1>4 LEAVE RP1
-            WRITE_PEER  | v2   | 20 10 10 2 | {2*,1,3} |          | AL4 ENTER{+4 -1} LEAVE RP1
-            WRITE_PEER  | v1   | 20 10 10 2 | {2*,1,3} |          | AL4 ENTER{+4 -1} LEAVE RP1
-            # the other replicas are there already
-            WRITE_PEER  | v2   | 20 10 2 10 | {1*,2,3} |          | none
-            WRITE_PEER  | v2   | 20 10 10 2 | {2*,1,3} | 4=busy   | none
-            WRITE_PEER  | v2   | 20 10 10 2 | {2*,1,3} | 4=slow   | none
-            READ_LEADER | v2   | 20 10 10 2 | {1*,2,4} |          | TL1>4
-            READ_LEADER | v2   | 20 10 10 2 | {1*,2,3} |          | AL4 ENTER{+4 -1} TL1>4 LEAVE RP1
-            READ_LEADER | v1   | 20 10 10 2 | {1*,2,4} |          | TL1>4
-            # what gives no leaders away, or takes none, is left out
-            READ_LEADER | v2   | 20 10 10 2 | {1*,2,4} | 4=paused | TL1>2
-            READ_LEADER | v2   | 20 10 10 2 | {1*,2,4} | 1=paused | none
-            """)
+"""
+KIND        | RANK | STORES     | REGION   | STATE    | EXPECTED
+WRITE_PEER  | v2   | 20 10 10 2 | {1*,2,3} |          | AL4 ENTER{+4 -1} TL1>4 LEAVE RP1
+WRITE_PEER  | v2   | 20 10 10 2 | {2*,1,3} |          | AL4 ENTER{+4 -1} LEAVE RP1
+WRITE_PEER  | v1   | 20 10 10 2 | {2*,1,3} |          | AL4 ENTER{+4 -1} LEAVE RP1
+# the other replicas are there already
+WRITE_PEER  | v2   | 20 10 2 10 | {1*,2,3} |          | none
+WRITE_PEER  | v2   | 20 10 10 2 | {2*,1,3} | 4=busy   | none
+WRITE_PEER  | v2   | 20 10 10 2 | {2*,1,3} | 4=slow   | none
+READ_LEADER | v2   | 20 10 10 2 | {1*,2,4} |          | TL1>4
+READ_LEADER | v2   | 20 10 10 2 | {1*,2,3} |          | AL4 ENTER{+4 -1} TL1>4 LEAVE RP1
+READ_LEADER | v1   | 20 10 10 2 | {1*,2,4} |          | TL1>4
+# what gives no leaders away, or takes none, is left out
+READ_LEADER | v2   | 20 10 10 2 | {1*,2,4} | 4=paused | TL1>2
+READ_LEADER | v2   | 20 10 10 2 | {1*,2,4} | 1=paused | none
+""")
     void movesLoadToColdStores(
             HotKind kind,
             String version,
@@ -202,13 +202,13 @@ class BalanceHotRegionTest {
             useHeadersInDisplayName = true,
             delimiter = '|',
             textBlock =
-                    """
-            STORES   | FIRST    | RATE | SECOND   | RATE | EXPECTED
-            # the first region would even out stores 1 and 4, but leave both above the average
-            24 6 6 4 | {1*,2,4} | 10   | {1*,2,4} | 6    | r2 TL1>4
-            # store 4 is cooler than store 2, but has no peer yet
-            24 6 6 4 | {1*,2,3} | 4    | {1*,2,3} | 1    | r1 TL1>2
-            """)
+"""
+STORES   | FIRST    | RATE | SECOND   | RATE | EXPECTED
+# the first region would even out stores 1 and 4, but leave both above the average
+24 6 6 4 | {1*,2,4} | 10   | {1*,2,4} | 6    | r2 TL1>4
+# store 4 is cooler than store 2, but has no peer yet
+24 6 6 4 | {1*,2,3} | 4    | {1*,2,3} | 1    | r1 TL1>2
+""")
     void prefersMovesThatNeedNoSecondMoveAndNoCopy(
             String rates,
             String first,
@@ -308,15 +308,15 @@ class BalanceHotRegionTest {
             delimiter = '|',
             textBlock =
                     """
-            BUCKETS | MIB | RATE | KIND       | EXPECTED
-            # too hot to be moved: split where half of the load is
-            true    | 96  | 8/8  | READ_LEADER | r1 SPLIT b
-            true    | 96  | 3/3  | READ_LEADER | r1 TL1>4
-            false   | 96  | 8/8  | READ_LEADER | r1 TL1>4
-            # too large to be moved: split in the middle
-            true    | 600 | 3/3  | WRITE_PEER | r1 SPLIT c
-            false   | 600 | 3/3  | WRITE_PEER | r1 AL4 ENTER{+4 -1} LEAVE RP1
-            """)
+                    BUCKETS | MIB | RATE | KIND       | EXPECTED
+                    # too hot to be moved: split where half of the load is
+                    true    | 96  | 8/8  | READ_LEADER | r1 SPLIT b
+                    true    | 96  | 3/3  | READ_LEADER | r1 TL1>4
+                    false   | 96  | 8/8  | READ_LEADER | r1 TL1>4
+                    # too large to be moved: split in the middle
+                    true    | 600 | 3/3  | WRITE_PEER | r1 SPLIT c
+                    false   | 600 | 3/3  | WRITE_PEER | r1 AL4 ENTER{+4 -1} LEAVE RP1
+                    """)
     void aRegionMayHaveToBeSplitInstead(
             boolean buckets, long mib, String rate, HotKind kind, String expected) {
         boolean written = kind == HotKind.WRITE_PEER;

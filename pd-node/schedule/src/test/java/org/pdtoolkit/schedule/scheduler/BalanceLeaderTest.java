@@ -39,21 +39,21 @@ class BalanceLeaderTest {
             useHeadersInDisplayName = true,
             delimiter = '|',
             textBlock =
-                    """
-            ID  | OTHER LEADERS | REGION     | RATIO | STATES                         | EXPECTED
-            L-a | 0 0 0 0       | {1*,2,3,4} | 2.5   |                                | none
-            L-a | 15 0 0 0      | {1*,2,3,4} | 2.5   |                                | TL1>4
-            L-b | 13 10 10 10   | {1*,2,3,4} | 2.5   |                                | none
-            L-b | 14 10 10 10   | {1*,2,3,4} | 2.5   |                                | TL1>4
-            L-b | 14 10 10 10   | {1*,2,3,4} | 6     |                                | none
-            L-d | 1 2 3 15      | {4*,1,2,3} | 2.5   |                                | TL4>1
-            L-d | 1 2 3 15      | {4*,1,2,3} | 2.5   | 4=removing                     | TL4>1
-            L-d | 1 2 3 15      | {4*,1,2,3} | 2.5   | 1=down                         | TL4>2
-            L-d | 1 2 3 15      | {4*,1,2,3} | 2.5   | 1=down 2=busy                  | TL4>3
-            L-d | 1 2 3 15      | {4*,1,2,3} | 2.5   | 1=down 2=busy 3=disconnected   | none
-            # whatever the scores say, a store that is removed is emptied of leaders first
-            -   | 1 9 9 9       | {1*,2,3,4} | 2.5   | 1=removing                     | TL1>4
-            """)
+"""
+ID  | OTHER LEADERS | REGION     | RATIO | STATES                         | EXPECTED
+L-a | 0 0 0 0       | {1*,2,3,4} | 2.5   |                                | none
+L-a | 15 0 0 0      | {1*,2,3,4} | 2.5   |                                | TL1>4
+L-b | 13 10 10 10   | {1*,2,3,4} | 2.5   |                                | none
+L-b | 14 10 10 10   | {1*,2,3,4} | 2.5   |                                | TL1>4
+L-b | 14 10 10 10   | {1*,2,3,4} | 6     |                                | none
+L-d | 1 2 3 15      | {4*,1,2,3} | 2.5   |                                | TL4>1
+L-d | 1 2 3 15      | {4*,1,2,3} | 2.5   | 4=removing                     | TL4>1
+L-d | 1 2 3 15      | {4*,1,2,3} | 2.5   | 1=down                         | TL4>2
+L-d | 1 2 3 15      | {4*,1,2,3} | 2.5   | 1=down 2=busy                  | TL4>3
+L-d | 1 2 3 15      | {4*,1,2,3} | 2.5   | 1=down 2=busy 3=disconnected   | none
+# whatever the scores say, a store that is removed is emptied of leaders first
+-   | 1 9 9 9       | {1*,2,3,4} | 2.5   | 1=removing                     | TL1>4
+""")
     void transfersLeadersToStoresWithFewLeaders(
             String id, String others, String region, double ratio, String states, String expected) {
         SchedulerFixture crowd = crowd(others).set(Setting.TOLERANT_SIZE_RATIO, ratio);
@@ -111,12 +111,12 @@ class BalanceLeaderTest {
             delimiter = '|',
             textBlock =
                     """
-            START | END | EXPECTED
-            ''    | ''  | TL1>4
-            b     | f   | none
-            ''    | f   | none
-            g     | ''  | none
-            """)
+                    START | END | EXPECTED
+                    ''    | ''  | TL1>4
+                    b     | f   | none
+                    ''    | f   | none
+                    g     | ''  | none
+                    """)
     void onlyRegionsThatLieInTheRangesMove_Lf(String start, String end, String expected) {
         SchedulerFixture crowd = weighted();
         List<String> range = List.of(start, end);
@@ -130,10 +130,10 @@ class BalanceLeaderTest {
             delimiter = '|',
             textBlock =
                     """
-            HOSTS OF LEADERS | EXPECTED
-            a                | none
-            a b              | TL1>2
-            """)
+                    HOSTS OF LEADERS | EXPECTED
+                    a                | none
+                    a b              | TL1>2
+                    """)
     void leadersStayWherePlacementRulesWantThem_Lg(String hosts, String expected) {
         SchedulerFixture crowd = new SchedulerFixture().set(Setting.TOLERANT_SIZE_RATIO, 2.5);
         Fixture.store(crowd.cluster, 1, Map.of("host", "a"));
@@ -185,11 +185,11 @@ class BalanceLeaderTest {
             delimiter = '|',
             textBlock =
                     """
-            BATCH | ANSWER
-            3     | Config is updated.
-            100   | Config is updated.
-            4     | Config is the same with origin, so do nothing.
-            """)
+                    BATCH | ANSWER
+                    3     | Config is updated.
+                    100   | Config is updated.
+                    4     | Config is the same with origin, so do nothing.
+                    """)
     void appliesNewBatchSize(long batch, String answer) {
         Scheduler scheduler = scheduler(new SchedulerFixture(), Map.of());
         Scheduler.ConfigUpdate change = scheduler.updatedConfig(Map.of("batch", batch));

@@ -51,14 +51,14 @@ class BalanceRegionTest {
             delimiter = '|',
             textBlock =
                     """
-            ID  | REGIONS     | WEIGHTS    | STATES     | EXPECTED
-            G-a | 6 8 8 16    | 1 1 1 1    |            | 4 to 1
-            G-a | 6 6 8 16    | 1 1 1 1    | 1=removing | 4 to 2
-            G-a | 6 6 8 16    | 1 1 1 1    | 1=busy     | 4 to 2
-            G-d | 10 10 10 10 | .5 .9 1 2  |            | 1 to 4
-            G-d | 10 10 10 30 | .5 .9 1 2  |            | 1 to 3
-            -   | 10 10 10 10 | 1 1 1 1    |            | none
-            """)
+                    ID  | REGIONS     | WEIGHTS    | STATES     | EXPECTED
+                    G-a | 6 8 8 16    | 1 1 1 1    |            | 4 to 1
+                    G-a | 6 6 8 16    | 1 1 1 1    | 1=removing | 4 to 2
+                    G-a | 6 6 8 16    | 1 1 1 1    | 1=busy     | 4 to 2
+                    G-d | 10 10 10 10 | .5 .9 1 2  |            | 1 to 4
+                    G-d | 10 10 10 30 | .5 .9 1 2  |            | 1 to 3
+                    -   | 10 10 10 10 | 1 1 1 1    |            | none
+                    """)
     void regionsGoWhereThereIsRoom(
             String id, String regions, String weights, String states, String expected) {
         SchedulerFixture crowd = crowd(regions);
@@ -185,10 +185,10 @@ class BalanceRegionTest {
             delimiter = '|',
             textBlock =
                     """
-            OTHER REGIONS | EXPECTED
-            0             | 1 to 2
-            100           | none
-            """)
+                    OTHER REGIONS | EXPECTED
+                    0             | 1 to 2
+                    100           | none
+                    """)
     void emptyRegionsMoveOnlyInANewCluster_Gf(int others, String expected) {
         SchedulerFixture crowd = crowd("0 0");
         // Add 60 regions of 1 MiB, so that store 1 is the fuller store in both test cases.
@@ -205,10 +205,10 @@ class BalanceRegionTest {
             delimiter = '|',
             textBlock =
                     """
-            FIRST | EXPECTED
-            108   | 1 to 2
-            107   | none
-            """)
+                    FIRST | EXPECTED
+                    108   | 1 to 2
+                    107   | none
+                    """)
     void pendingInfluenceCountsFiveTimesOnBothSides_Gg(int first, String expected) {
         SchedulerFixture crowd = crowd("0 0").lead(1, first, 96).lead(2, 95, 96);
         // With score formula v1, the score equals the size as long as the store has enough space.

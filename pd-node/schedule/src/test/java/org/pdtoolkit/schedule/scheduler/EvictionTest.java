@@ -43,16 +43,16 @@ class EvictionTest {
             delimiter = '|',
             textBlock =
                     """
-            REGION      | LEADERS | TARGETS
-            {1*,2,3}    | 0 0 0   | 2 3
-            {1*,2p,3}   | 0 0 0   | 3
-            {1*,2,3d}   | 0 0 0   | 2
-            {1*,2p,3d}  | 0 0 0   | none
-            {1*,2,3L}   | 0 0 0   | 2
-            # balance-leader would move it on at once if it went to store 2
-            {1*,2,3}    | 0 30 0  | 3
-            {1*,2,3}    | 0 8 0   | 2 3
-            """)
+                    REGION      | LEADERS | TARGETS
+                    {1*,2,3}    | 0 0 0   | 2 3
+                    {1*,2p,3}   | 0 0 0   | 3
+                    {1*,2,3d}   | 0 0 0   | 2
+                    {1*,2p,3d}  | 0 0 0   | none
+                    {1*,2,3L}   | 0 0 0   | 2
+                    # balance-leader would move it on at once if it went to store 2
+                    {1*,2,3}    | 0 30 0  | 3
+                    {1*,2,3}    | 0 8 0   | 2 3
+                    """)
     void leadersGoToHealthyFollowersWhereFewLeadersAre_E1(
             String region, String leaders, String targets) {
         int[] counts = Stream.of(leaders.split(" ")).mapToInt(Integer::parseInt).toArray();
@@ -111,12 +111,8 @@ class EvictionTest {
         }
         Scheduler scheduler = evictLeader(crowd, Map.of("store-id-ranges", stores));
         long firsts =
-                Stream.generate(
-                                () ->
-                                        scheduler
-                                                .schedule(DiagnosisListener.SILENT)
-                                                .get(0)
-                                                .regionId())
+                Stream.generate(() ->
+                                scheduler.schedule(DiagnosisListener.SILENT).get(0).regionId())
                         .limit(100)
                         .distinct()
                         .count();
@@ -176,11 +172,11 @@ class EvictionTest {
             delimiter = '|',
             textBlock =
                     """
-            ID | SCORES | EXPECTED
-            E2 | 100 1  | TL1>2
-            E3 | 100 80 | none
-            E3 | 90 1   | none
-            """)
+                    ID | SCORES | EXPECTED
+                    E2 | 100 1  | TL1>2
+                    E3 | 100 80 | none
+                    E3 | 90 1   | none
+                    """)
     void evictsOnlyASingleVerySlowStore(String id, String scores, String expected) {
         SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0);
         crowd.put(Fixture.region(1, "a", "b", "{1*,2}"), 10);
@@ -225,13 +221,13 @@ class EvictionTest {
             delimiter = '|',
             textBlock =
                     """
-            TRENDS               | WHY                            | EXPECTED
-            900+- 100- 100 100 100 | it holds another up            | TL1>2
-            900+- 100- 100+- 100 100 | two are slow                 | none
-            900+ 100- 100- 100 100 | it does as much as before      | none
-            110+- 100- 900 900 900 | most others are slower         | none
-            900+- 0 0 0 0          | the others say nothing         | none
-            """)
+                    TRENDS               | WHY                            | EXPECTED
+                    900+- 100- 100 100 100 | it holds another up            | TL1>2
+                    900+- 100- 100+- 100 100 | two are slow                 | none
+                    900+ 100- 100- 100 100 | it does as much as before      | none
+                    110+- 100- 900 900 900 | most others are slower         | none
+                    900+- 0 0 0 0          | the others say nothing         | none
+                    """)
     void evictsStoreWithSlowTrend(String trends, String why, String expected) {
         SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0, 0, 0, 0);
         crowd.put(Fixture.region(1, "a", "b", "{1*,2}"), 10);
@@ -294,11 +290,11 @@ class EvictionTest {
             delimiter = '|',
             textBlock =
                     """
-            SCORES TOWARDS 2 3 4 | SLOW
-            10 10 100            | true
-            1 1 100              | false
-            0 0 100              | false
-            """)
+                    SCORES TOWARDS 2 3 4 | SLOW
+                    10 10 100            | true
+                    1 1 100              | false
+                    0 0 100              | false
+                    """)
     void detectsSlowNetworkFromSeveralLinks_E5(String scores, boolean slow) {
         SchedulerFixture crowd = new SchedulerFixture().leading(10, 0, 0, 0, 0);
         Map<Long, Long> ways = new TreeMap<>();

@@ -57,13 +57,13 @@ class HotConfigTest {
             delimiter = '|',
             textBlock =
                     """
-            VERSION      | READ            | WRITE LEADER
-            5.1.0        | [byte, key]     | [key, byte]
-            8.5.6        | [query, byte]   | [query, byte]
-            8.5.7        | [cpu, byte]     | [query, byte]
-            9.0.0-alpha  | [query, byte]   | [query, byte]
-            9.0.0-beta.1 | [cpu, byte]     | [query, byte]
-            """)
+                    VERSION      | READ            | WRITE LEADER
+                    5.1.0        | [byte, key]     | [key, byte]
+                    8.5.6        | [query, byte]   | [query, byte]
+                    8.5.7        | [cpu, byte]     | [query, byte]
+                    9.0.0-alpha  | [query, byte]   | [query, byte]
+                    9.0.0-beta.1 | [cpu, byte]     | [query, byte]
+                    """)
     void replacesDimensionsThatStoresDoNotReport(String version, String read, String writeLeader) {
         crowd.set(Setting.CLUSTER_VERSION, version);
         scheduler.schedule(DiagnosisListener.SILENT);
@@ -79,17 +79,17 @@ class HotConfigTest {
             delimiter = '|',
             textBlock =
                     """
-            NAME                    | VALUE      | STORED
-            min-hot-byte-rate       | 200        | 200
-            min-hot-byte-rate       | 0.5        | 0.5
-            max-peer-number         | 50         | 50
-            read-priorities         | query,byte | [query, byte]
-            strict-picking-store    | false      | false
-            forbid-rw-type          | write      | write
-            rank-formula-version    | v1         | v1
-            history-sample-duration | 1h0m1.5s   | 1h0m1.5s
-            history-sample-duration | 90s        | 1m30s
-            """)
+                    NAME                    | VALUE      | STORED
+                    min-hot-byte-rate       | 200        | 200
+                    min-hot-byte-rate       | 0.5        | 0.5
+                    max-peer-number         | 50         | 50
+                    read-priorities         | query,byte | [query, byte]
+                    strict-picking-store    | false      | false
+                    forbid-rw-type          | write      | write
+                    rank-formula-version    | v1         | v1
+                    history-sample-duration | 1h0m1.5s   | 1h0m1.5s
+                    history-sample-duration | 90s        | 1m30s
+                    """)
     void appliesNewValue(String name, String value, String stored) {
         Scheduler.ConfigUpdate change = scheduler.updatedConfig(Map.of(name, value(value)));
         assertEquals("Config is updated.", change.message());
@@ -106,28 +106,28 @@ class HotConfigTest {
             useHeadersInDisplayName = true,
             delimiter = '|',
             textBlock =
-                    """
-            NAME                    | VALUE      | PROBLEM      | TEXT
-            nosuch                  | 1          | INVALID      | Config item is not found.
-            read-priorities         | byte,byte  | WRONG_CONFIG | priorities shouldn't be repeated
-            read-priorities         | byte,size  | WRONG_CONFIG | invalid scheduling dimensions
-            write-peer-priorities   | query,byte | WRONG_CONFIG | query is not allowed to be set \
-            in priorities for write-peer-priorities
-            write-leader-priorities | cpu,byte   | WRONG_CONFIG | cpu is not allowed to be set \
-            in priorities for write-leader-priorities
-            forbid-rw-type          | bad        | WRONG_CONFIG | invalid forbid-rw-type
-            rank-formula-version    | v3         | WRONG_CONFIG | invalid rank-formula-version
-            pending-weight          | 0.5        | WRONG_CONFIG | invalid pending-weight, should \
-            be at least 1
-            split-thresholds        | 2          | WRONG_CONFIG | invalid split-thresholds, \
-            should be in range [0.01, 1.0]
-            min-hot-byte-rate       | true       | WRONG_TYPE   | json: cannot unmarshal bool \
-            into Go struct field hotRegionSchedulerParam.min-hot-byte-rate of type float64
-            max-zombie-rounds       | 1.5        | WRONG_TYPE   | json: cannot unmarshal number \
-            1.5 into Go struct field hotRegionSchedulerParam.max-zombie-rounds of type int
-            history-sample-duration | 5x         | WRONG_TYPE   | time: unknown unit "x" in \
-            duration "5x"
-            """)
+"""
+NAME                    | VALUE      | PROBLEM      | TEXT
+nosuch                  | 1          | INVALID      | Config item is not found.
+read-priorities         | byte,byte  | WRONG_CONFIG | priorities shouldn't be repeated
+read-priorities         | byte,size  | WRONG_CONFIG | invalid scheduling dimensions
+write-peer-priorities   | query,byte | WRONG_CONFIG | query is not allowed to be set \
+in priorities for write-peer-priorities
+write-leader-priorities | cpu,byte   | WRONG_CONFIG | cpu is not allowed to be set \
+in priorities for write-leader-priorities
+forbid-rw-type          | bad        | WRONG_CONFIG | invalid forbid-rw-type
+rank-formula-version    | v3         | WRONG_CONFIG | invalid rank-formula-version
+pending-weight          | 0.5        | WRONG_CONFIG | invalid pending-weight, should \
+be at least 1
+split-thresholds        | 2          | WRONG_CONFIG | invalid split-thresholds, \
+should be in range [0.01, 1.0]
+min-hot-byte-rate       | true       | WRONG_TYPE   | json: cannot unmarshal bool \
+into Go struct field hotRegionSchedulerParam.min-hot-byte-rate of type float64
+max-zombie-rounds       | 1.5        | WRONG_TYPE   | json: cannot unmarshal number \
+1.5 into Go struct field hotRegionSchedulerParam.max-zombie-rounds of type int
+history-sample-duration | 5x         | WRONG_TYPE   | time: unknown unit "x" in \
+duration "5x"
+""")
     void badValuesAreRefusedAndChangeNothing(
             String name, String value, Problem problem, String text) {
         Map<String, Object> before = scheduler.config();

@@ -74,12 +74,12 @@ class OtherSchedulersTest {
             delimiter = '|',
             textBlock =
                     """
-            ROLES           | MOVED FROM
-            leader          | 1
-            follower        | 2 3
-            learner         | none
-            leader,follower | 1 2 3
-            """)
+                    ROLES           | MOVED FROM
+                    leader          | 1
+                    follower        | 2 3
+                    learner         | none
+                    leader,follower | 1 2 3
+                    """)
     void onlyPeersOfTheWantedRolesAreShuffled(String roles, String from) {
         crowd.leading(10, 0, 0, 0, 0);
         crowd.put(Fixture.region(1, "a", "b", "{1*,2,3}"), 10);

@@ -139,11 +139,11 @@ class ScatterTest {
             delimiter = '|',
             textBlock =
                     """
-            PEERS    | HOT   | PROBLEM
-            {1*,2}   | false | region 1 is not fully replicated
-            {1,2,3}  | false | region 1 has no leader
-            {1*,2,3} | true  | region 1 is hot
-            """)
+                    PEERS    | HOT   | PROBLEM
+                    {1*,2}   | false | region 1 is not fully replicated
+                    {1,2,3}  | false | region 1 has no leader
+                    {1*,2,3} | true  | region 1 is hot
+                    """)
     void someRegionsHaveToWait(String peers, boolean hot, String problem) {
         Region region = region(1, peers);
         Fixture.writes(crowd.cluster, 1, hot ? 1 : 0, 3);

@@ -239,13 +239,13 @@ class SchedulersTest {
             delimiter = '|',
             textBlock =
                     """
-            LEADERS | STATES | LIMIT | STATUS     | SUMMARY
-            1 1     |        | 4     | NORMAL     | '2 store(s) StoreScoreDisallowed; '
-            30 0    | 2=down | 4     | PENDING    | '1 store(s) StoreScoreDisallowed; \
-            1 store(s) StoreDown; '
-            30 0    |        | 0     | PENDING    | balance-leader-scheduler reach limit
-            30 0    |        | 4     | SCHEDULING | ''
-            """)
+                    LEADERS | STATES | LIMIT | STATUS     | SUMMARY
+                    1 1     |        | 4     | NORMAL     | '2 store(s) StoreScoreDisallowed; '
+                    30 0    | 2=down | 4     | PENDING    | '1 store(s) StoreScoreDisallowed; \
+                    1 store(s) StoreDown; '
+                    30 0    |        | 0     | PENDING    | balance-leader-scheduler reach limit
+                    30 0    |        | 4     | SCHEDULING | ''
+                    """)
     void diagnosisShowsWhatBlocksAScheduler(
             String leaders, String states, long limit, Status status, String summary) {
         String[] counts = leaders.split(" ");

@@ -107,19 +107,18 @@ final class Workload {
         Loads written = fixedWrites.getOrDefault(id, on(id, true));
         double queries = fixedWrites.containsKey(id) ? written.queries() : writtenQueries(id);
         List<PeerReads> peers = new ArrayList<>();
-        reads.forEach(
-                (region, rate) -> {
-                    if (cluster.regions().get(region).leader().storeId() == id) {
-                        Loads amounts = rate.times(STORE_SECONDS);
-                        peers.add(
-                                new PeerReads(
-                                        region,
-                                        (long) amounts.bytes(),
-                                        (long) amounts.keys(),
-                                        (long) amounts.queries(),
-                                        (long) rate.cpu()));
-                    }
-                });
+        reads.forEach((region, rate) -> {
+            if (cluster.regions().get(region).leader().storeId() == id) {
+                Loads amounts = rate.times(STORE_SECONDS);
+                peers.add(
+                        new PeerReads(
+                                region,
+                                (long) amounts.bytes(),
+                                (long) amounts.keys(),
+                                (long) amounts.queries(),
+                                (long) rate.cpu()));
+            }
+        });
         StoreStats stats =
                 new StoreStats(
                         100 * GIB,

@@ -84,7 +84,7 @@ class ForecastAccuracyTest {
                 what,
                 100 * median,
                 100 * errors.get(errors.size() * 9 / 10),
-                100 * errors.get(errors.size() - 1),
+                100 * errors.getLast(),
                 errors.stream().filter(error -> error <= aim).count(),
                 errors.size(),
                 100 * aim);

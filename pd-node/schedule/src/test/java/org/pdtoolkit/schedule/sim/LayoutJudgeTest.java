@@ -75,9 +75,8 @@ class LayoutJudgeTest {
     private static Region region(Layout layout) {
         List<Peer> peers = new ArrayList<>();
         layout.learners()
-                .forEach(
-                        (id, learner) ->
-                                peers.add(learner ? Peer.learner(id, id) : Peer.voter(id, id)));
+                .forEach((id, learner) ->
+                        peers.add(learner ? Peer.learner(id, id) : Peer.voter(id, id)));
         return Region.builder(1)
                 .peers(peers)
                 .leader(Peer.voter(layout.leader(), layout.leader()))

@@ -110,10 +110,8 @@ public record LayoutOracle(Map<Long, Map<String, String>> labels, List<Need> nee
         return levels.isEmpty()
                 || given.stream()
                         .map(labels::get)
-                        .noneMatch(
-                                other ->
-                                        levels.stream()
-                                                .allMatch(l -> own.get(l).equals(other.get(l))));
+                        .noneMatch(other ->
+                                levels.stream().allMatch(l -> own.get(l).equals(other.get(l))));
     }
 
     /**

@@ -113,9 +113,8 @@ final class OutageSimulation {
                                 random.nextBoolean() ? List.of("zone") : List.of());
         sites = twoSites ? new TwoSites(world, stores.values()) : null;
         world.fill(2 + random.nextInt(8), tikv);
-        world.regions.replaceAll(
-                (id, region) ->
-                        new SimulatedRegion(vary(region.report(now), replicas), world::reachable));
+        world.regions.replaceAll((id, region) ->
+                new SimulatedRegion(vary(region.report(now), replicas), world::reachable));
         elect(List.of());
         run();
     }
@@ -373,18 +372,13 @@ final class OutageSimulation {
     boolean tiflashInDoubt() {
         return known.stream()
                         .flatMap(operator -> operator.steps().stream())
-                        .anyMatch(
-                                step ->
-                                        step instanceof RemovePeer remove
-                                                && TIFLASH.contains(remove.peer().storeId()))
+                        .anyMatch(step ->
+                                step instanceof RemovePeer remove
+                                        && TIFLASH.contains(remove.peer().storeId()))
                 || TIFLASH.stream()
-                        .anyMatch(
-                                id ->
-                                        !world.alive(id)
-                                                || !pd.cluster()
-                                                        .stores()
-                                                        .get(id)
-                                                        .hasHeartbeatInTerm());
+                        .anyMatch(id ->
+                                !world.alive(id)
+                                        || !pd.cluster().stores().get(id).hasHeartbeatInTerm());
     }
 
     /** Returns whether a store is catching up, or PD lists a peer as pending that is not. */
@@ -424,10 +418,8 @@ final class OutageSimulation {
 
     /** Begins a maintenance with {@code --allow-async}, and waits two heartbeats. */
     void allowAsync(Set<Long> stopping) {
-        stopping.forEach(
-                id ->
-                        pd.maintenance()
-                                .set(id, new Maintenance(0, Long.MAX_VALUE, "admin", 0, true)));
+        stopping.forEach(id ->
+                pd.maintenance().set(id, new Maintenance(0, Long.MAX_VALUE, "admin", 0, true)));
         for (int i = 0; i <= 2 * BEAT_STEPS; i++) {
             step();
         }

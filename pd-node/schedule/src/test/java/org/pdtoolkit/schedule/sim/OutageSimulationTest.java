@@ -132,13 +132,11 @@ class OutageSimulationTest {
     void withoutTheWaitForHeartbeatsSomeYesIsWrong() {
         assertTrue(
                 LongStream.range(0, SEEDS)
-                        .anyMatch(
-                                seed -> {
-                                    OutageSimulation cluster = new OutageSimulation(seed);
-                                    Set<Long> stores = cluster.chooseStores();
-                                    return cluster.ask(stores, false).safe()
-                                            && cluster.stop(stores);
-                                }));
+                        .anyMatch(seed -> {
+                            OutageSimulation cluster = new OutageSimulation(seed);
+                            Set<Long> stores = cluster.chooseStores();
+                            return cluster.ask(stores, false).safe() && cluster.stop(stores);
+                        }));
     }
 
     @Test

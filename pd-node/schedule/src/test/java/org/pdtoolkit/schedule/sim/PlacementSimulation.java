@@ -81,9 +81,8 @@ final class PlacementSimulation {
                         .with(Setting.DEFAULT_ADD_PEER_LIMIT, 120.0)
                         .with(Setting.DEFAULT_REMOVE_PEER_LIMIT, 120.0)
                         .with(Setting.ENABLE_JOINT_CONSENSUS, random.nextInt(5) > 0));
-        topology.labels.forEach(
-                (id, labels) ->
-                        cluster.stores().put(new Store(StoreInfo.of(id, "s" + id, labels))));
+        topology.labels.forEach((id, labels) ->
+                cluster.stores().put(new Store(StoreInfo.of(id, "s" + id, labels))));
         RuleChange change = cluster.rules().change().deleteBundles(group -> true);
         for (int table = 0; table < 2; table++) {
             List<LayoutOracle.Need> needs = tables.get(table).needs();
@@ -330,12 +329,11 @@ final class PlacementSimulation {
         }
         world.elect();
         world.executeQueued();
-        world.regions.forEach(
-                (id, region) -> {
-                    if (region.quorum(now) && world.alive(region.leader())) {
-                        report(world.report(id));
-                    }
-                });
+        world.regions.forEach((id, region) -> {
+            if (region.quorum(now) && world.alive(region.leader())) {
+                report(world.report(id));
+            }
+        });
         pd.tick(now, () -> false);
         pd.takeCommands().forEach(world::enqueue);
     }
@@ -356,7 +354,7 @@ final class PlacementSimulation {
         pd.regionHeartbeat(region.toBuilder().flow(flow).build());
         Operator running = pd.operators().get(region.id());
         if (running != null
-                && running.steps().get(running.steps().size() - 1) instanceof MergeRegion merge
+                && running.steps().getLast() instanceof MergeRegion merge
                 && !merge.passive()
                 && !merge.source().span().equals(region.span())) {
             fail("a merge outlasts the split of its source: " + running);

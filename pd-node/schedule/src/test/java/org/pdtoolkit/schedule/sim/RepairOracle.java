@@ -17,15 +17,14 @@ record RepairOracle(ClusterShape shape, SimWorld world) {
     /** Returns the regions with work left that can be done. Call this after faults have stopped. */
     List<Region> unfinished(long now) {
         List<Region> left = new ArrayList<>();
-        world.regions.forEach(
-                (id, simulated) -> {
-                    Region region = simulated.report(now);
-                    if (simulated.quorum(now)
-                            && (fixable(region, false, shape.replicas)
-                                    || (shape.tiflash && fixable(region, true, 1)))) {
-                        left.add(region);
-                    }
-                });
+        world.regions.forEach((id, simulated) -> {
+            Region region = simulated.report(now);
+            if (simulated.quorum(now)
+                    && (fixable(region, false, shape.replicas)
+                            || (shape.tiflash && fixable(region, true, 1)))) {
+                left.add(region);
+            }
+        });
         return left;
     }
 

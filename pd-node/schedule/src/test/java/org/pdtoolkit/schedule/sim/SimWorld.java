@@ -185,20 +185,19 @@ final class SimWorld {
      */
     List<Long> executeQueued() {
         List<Long> changed = new ArrayList<>();
-        queues.forEach(
-                (store, queue) -> {
-                    if (!alive(store)) {
-                        queue.clear();
-                    }
-                    while (!queue.isEmpty() && occupiedUntil.getOrDefault(store, 0L) <= now) {
-                        occupiedUntil.put(store, now + slow.getOrDefault(store, 0L));
-                        Command command = queue.remove();
-                        SimulatedRegion region = regions.get(command.region().id());
-                        if (region != null && region.quorum(now)) {
-                            changed.addAll(execute(command));
-                        }
-                    }
-                });
+        queues.forEach((store, queue) -> {
+            if (!alive(store)) {
+                queue.clear();
+            }
+            while (!queue.isEmpty() && occupiedUntil.getOrDefault(store, 0L) <= now) {
+                occupiedUntil.put(store, now + slow.getOrDefault(store, 0L));
+                Command command = queue.remove();
+                SimulatedRegion region = regions.get(command.region().id());
+                if (region != null && region.quorum(now)) {
+                    changed.addAll(execute(command));
+                }
+            }
+        });
         if (!full.isEmpty() || !stalled.isEmpty()) {
             LongPredicate stuck = id -> full.contains(id) || stalled.contains(id);
             regions.values().forEach(region -> region.delayCopies(stuck, now));
@@ -212,16 +211,15 @@ final class SimWorld {
      */
     List<Long> elect() {
         List<Long> moved = new ArrayList<>();
-        regions.forEach(
-                (id, region) -> {
-                    Long stopped = dead.get(region.leader());
-                    if (stopped != null
-                            && now - stopped >= ELECTION_MILLIS
-                            && region.quorum(now)
-                            && leadAny(region)) {
-                        moved.add(id);
-                    }
-                });
+        regions.forEach((id, region) -> {
+            Long stopped = dead.get(region.leader());
+            if (stopped != null
+                    && now - stopped >= ELECTION_MILLIS
+                    && region.quorum(now)
+                    && leadAny(region)) {
+                moved.add(id);
+            }
+        });
         return moved;
     }
 

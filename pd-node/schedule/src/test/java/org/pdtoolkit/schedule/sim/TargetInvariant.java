@@ -59,13 +59,8 @@ final class TargetInvariant {
 
     private static List<String> describePeers(Cluster cluster, Region region) {
         return region.peers().stream()
-                .map(
-                        peer ->
-                                peer.storeId()
-                                        + " "
-                                        + peer.role()
-                                        + " "
-                                        + cluster.assess(peer.storeId()))
+                .map(peer ->
+                        peer.storeId() + " " + peer.role() + " " + cluster.assess(peer.storeId()))
                 .toList();
     }
 

@@ -79,19 +79,14 @@ final class TwoSites {
                 Region region = cluster.regions().get(operator.regionId());
                 assertTrue(
                         region.peers().stream()
-                                .filter(
-                                        peer ->
-                                                peer.canLead()
-                                                        && !cluster.site(peer.storeId())
-                                                                .equals(WEST))
-                                .filter(
-                                        peer ->
-                                                !region.isPending(peer.id())
-                                                        && region.down(peer.id()) == null)
-                                .allMatch(
-                                        peer ->
-                                                cluster.assess(peer.storeId()).leaderObstacle()
-                                                        != null),
+                                .filter(peer ->
+                                        peer.canLead()
+                                                && !cluster.site(peer.storeId()).equals(WEST))
+                                .filter(peer ->
+                                        !region.isPending(peer.id())
+                                                && region.down(peer.id()) == null)
+                                .allMatch(peer ->
+                                        cluster.assess(peer.storeId()).leaderObstacle() != null),
                         operator::toString);
             }
         }
@@ -154,19 +149,16 @@ final class TwoSites {
                 region.peers().stream()
                         .filter(peer -> !peer.isLearner())
                         .filter(appends)
-                        .anyMatch(
-                                peer ->
-                                        received.getOrDefault(peer.storeId(), FIRST).state()
-                                                != DrState.ASYNC);
+                        .anyMatch(peer ->
+                                received.getOrDefault(peer.storeId(), FIRST).state()
+                                        != DrState.ASYNC);
         for (PeerRole side : List.of(PeerRole.INCOMING_VOTER, PeerRole.DEMOTING_VOTER)) {
             List<Match> matches =
                     region.peers().stream()
                             .filter(peer -> peer.role() == PeerRole.VOTER || peer.role() == side)
-                            .map(
-                                    peer ->
-                                            new Match(
-                                                    appends.test(peer) ? 1 : 0,
-                                                    sites.get(peer.storeId())))
+                            .map(peer ->
+                                    new Match(
+                                            appends.test(peer) ? 1 : 0, sites.get(peer.storeId())))
                             .sorted(Comparator.comparingInt(Match::index).reversed())
                             .toList();
             if (committedIndex(matches, groupCommit) == 0) {
@@ -192,6 +184,6 @@ final class TwoSites {
                 return Math.min(match.index(), quorum.index());
             }
         }
-        return (groups.contains("") ? descending.get(descending.size() - 1) : quorum).index();
+        return (groups.contains("") ? descending.getLast() : quorum).index();
     }
 }

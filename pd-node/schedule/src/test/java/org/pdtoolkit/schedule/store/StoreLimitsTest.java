@@ -38,15 +38,15 @@ class StoreLimitsTest {
             delimiter = '|',
             textBlock =
                     """
-            ID  | A_MINUTE | COST | AT                | BEGIN
-            C4  | 60       | 200  | 0 0 0 0 0 0       | yes yes yes yes yes no
-            C12 | 0        | 1000 | 0 0 0             | yes yes yes
-            C13 | 15       | 1000 | 0 1000 4000       | yes no yes
-            # small regions: a burst of five, then one every 0.8 s
-            -   | 15       | 200  | 0 0 0 0 0 799 800 | yes yes yes yes yes no yes
-            # 120 per minute allows a burst of two
-            -   | 120      | 1000 | 0 0 0             | yes yes no
-            """)
+                    ID  | A_MINUTE | COST | AT                | BEGIN
+                    C4  | 60       | 200  | 0 0 0 0 0 0       | yes yes yes yes yes no
+                    C12 | 0        | 1000 | 0 0 0             | yes yes yes
+                    C13 | 15       | 1000 | 0 1000 4000       | yes no yes
+                    # small regions: a burst of five, then one every 0.8 s
+                    -   | 15       | 200  | 0 0 0 0 0 799 800 | yes yes yes yes yes no yes
+                    # 120 per minute allows a burst of two
+                    -   | 120      | 1000 | 0 0 0             | yes yes no
+                    """)
     void limitsAddedPeersPerMinute(
             String id, double perMinute, long cost, String at, String expected) {
         limits.rate(1, Change.ADD_PEER, perMinute);

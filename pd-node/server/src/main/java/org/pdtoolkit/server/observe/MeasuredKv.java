@@ -61,10 +61,8 @@ public final class MeasuredKv implements ReplicatedKv {
         long begin = System.nanoTime();
         CompletableFuture<OpResult.Txn> response = kv.txn(txn);
         var unused =
-                response.whenComplete(
-                        (result, failure) ->
-                                (failure == null ? successes : failures)
-                                        .record(System.nanoTime() - begin));
+                response.whenComplete((result, failure) ->
+                        (failure == null ? successes : failures).record(System.nanoTime() - begin));
         return response;
     }
 

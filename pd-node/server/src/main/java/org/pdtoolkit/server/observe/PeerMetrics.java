@@ -100,9 +100,8 @@ public final class PeerMetrics implements PeerTraffic.Listener {
         traffic.reportTo(own);
         trips.reportTo((peer, nanos) -> own.histogram(own.roundTrips, peer).record(nanos));
         metrics.beforeScrape(own::sample);
-        COUNTERS.forEach(
-                family ->
-                        metrics.counters(PREFIX + family.name(), family.help(), () -> own.samples));
+        COUNTERS.forEach(family ->
+                metrics.counters(PREFIX + family.name(), family.help(), () -> own.samples));
         metrics.gauges(
                         ACTIVE,
                         "1 if this member is connected to a peer, 0 otherwise.",
@@ -133,23 +132,20 @@ public final class PeerMetrics implements PeerTraffic.Listener {
     private synchronized void sample() {
         Map<Long, PeerTraffic.Peer> peers = traffic.peers();
         MetricSamples next = new MetricSamples();
-        peers.forEach(
-                (id, peer) -> {
-                    String remote = Long.toHexString(id);
-                    Map<String, String> pair = Map.of("Local", local, REMOTE, remote);
-                    next.put(ACTIVE, pair, peer.isConnected() ? 1 : 0);
-                    for (Family family : COUNTERS) {
-                        Map<String, String> labels =
-                                family.label().equals(REMOTE)
-                                        ? pair
-                                        : Map.of(family.label(), remote);
-                        next.put(PREFIX + family.name(), labels, (double) peer.get(family.count()));
-                    }
-                    // Start at zero, so that a rate includes the first snapshot.
-                    histogram(sends, id);
-                    histogram(receives, id);
-                    histogram(roundTrips, id);
-                });
+        peers.forEach((id, peer) -> {
+            String remote = Long.toHexString(id);
+            Map<String, String> pair = Map.of("Local", local, REMOTE, remote);
+            next.put(ACTIVE, pair, peer.isConnected() ? 1 : 0);
+            for (Family family : COUNTERS) {
+                Map<String, String> labels =
+                        family.label().equals(REMOTE) ? pair : Map.of(family.label(), remote);
+                next.put(PREFIX + family.name(), labels, (double) peer.get(family.count()));
+            }
+            // Start at zero, so that a rate includes the first snapshot.
+            histogram(sends, id);
+            histogram(receives, id);
+            histogram(roundTrips, id);
+        });
         measured.removeAll(peers.keySet());
         for (long removed : measured) {
             sends.remove(Long.toHexString(removed));

@@ -100,31 +100,28 @@ final class HttpForwarder {
             return;
         }
         call.disconnected().thenRun(() -> exchange.cancel(true));
-        exchange.whenComplete(
-                (response, failure) -> {
-                    if (failure == null
-                            && needsAnotherMember(response)
-                            && index + 1 < candidates.size()) {
-                        attempt(call, repeatable, candidates, index + 1, reply);
-                        return;
-                    }
-                    if (failure == null) {
-                        reply.complete(reply(response));
-                        return;
-                    }
-                    Throwable cause = KvException.unwrapped(failure);
-                    if (call.disconnected().toCompletableFuture().isDone()) {
-                        reply.completeExceptionally(cause);
-                        return;
-                    }
-                    LOG.warn("cannot reach member {}: {}", endpoint, CauseChain.describe(cause));
-                    endpoints.markFailed(endpoint);
-                    if (repeatable || MemberConnections.wasNotSent(cause)) {
-                        attempt(call, repeatable, candidates, index + 1, reply);
-                    } else {
-                        reply.complete(ProxyReplies.noResponse(index + 1));
-                    }
-                });
+        exchange.whenComplete((response, failure) -> {
+            if (failure == null && needsAnotherMember(response) && index + 1 < candidates.size()) {
+                attempt(call, repeatable, candidates, index + 1, reply);
+                return;
+            }
+            if (failure == null) {
+                reply.complete(reply(response));
+                return;
+            }
+            Throwable cause = KvException.unwrapped(failure);
+            if (call.disconnected().toCompletableFuture().isDone()) {
+                reply.completeExceptionally(cause);
+                return;
+            }
+            LOG.warn("cannot reach member {}: {}", endpoint, CauseChain.describe(cause));
+            endpoints.markFailed(endpoint);
+            if (repeatable || MemberConnections.wasNotSent(cause)) {
+                attempt(call, repeatable, candidates, index + 1, reply);
+            } else {
+                reply.complete(ProxyReplies.noResponse(index + 1));
+            }
+        });
     }
 
     private static boolean needsAnotherMember(HttpResponse<Body> response) {
@@ -174,9 +171,8 @@ final class HttpForwarder {
         List<HttpField> fields = new ArrayList<>();
         response.headers()
                 .map()
-                .forEach(
-                        (name, values) ->
-                                values.forEach(value -> fields.add(new HttpField(name, value))));
+                .forEach((name, values) ->
+                        values.forEach(value -> fields.add(new HttpField(name, value))));
         Body body = response.body();
         return new HttpReply(
                 response.statusCode(),

@@ -113,13 +113,12 @@ final class MemberRefresher implements AutoCloseable {
         List<String> problems = new ArrayList<>();
         Optional<Urls> found =
                 ask(known, problems)
-                        .or(
-                                () ->
-                                        ask(
-                                                configuredUrls().stream()
-                                                        .filter(url -> !known.contains(url))
-                                                        .toList(),
-                                                problems));
+                        .or(() ->
+                                ask(
+                                        configuredUrls().stream()
+                                                .filter(url -> !known.contains(url))
+                                                .toList(),
+                                        problems));
         found.ifPresent(this::update);
         if (found.isPresent()) {
             problems.removeIf(problem -> !problem.contains("another cluster"));

@@ -91,12 +91,11 @@ public final class ProxyNode implements AutoCloseable {
                         new Random(),
                         dialer::prefers);
         ScheduledExecutorService timer =
-                Executors.newSingleThreadScheduledExecutor(
-                        task -> {
-                            Thread thread = new Thread(task, "proxy-timer");
-                            thread.setDaemon(true);
-                            return thread;
-                        });
+                Executors.newSingleThreadScheduledExecutor(task -> {
+                    Thread thread = new Thread(task, "proxy-timer");
+                    thread.setDaemon(true);
+                    return thread;
+                });
         MetricRegistry metrics = new MetricRegistry();
         ProcessMetrics.register(metrics);
         ClientMemoryMetrics.register(metrics);

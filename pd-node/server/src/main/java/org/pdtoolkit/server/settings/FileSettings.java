@@ -72,11 +72,9 @@ public final class FileSettings {
     public FileSettings(Map<String, Object> keys) {
         Map<String, Map<String, Object>> sections = new TreeMap<>();
         renamed(keys)
-                .forEach(
-                        (key, value) ->
-                                sections.computeIfAbsent(
-                                                key.split("\\.")[0], name -> new LinkedHashMap<>())
-                                        .put(key, value));
+                .forEach((key, value) ->
+                        sections.computeIfAbsent(key.split("\\.")[0], name -> new LinkedHashMap<>())
+                                .put(key, value));
         sections.forEach(this::applySection);
     }
 
@@ -105,13 +103,12 @@ public final class FileSettings {
     List<String> differences(ConfigDocument stored) {
         return given.stream()
                 .filter(row -> !ConfigEdit.same(document.json(row), stored.json(row)))
-                .map(
-                        row ->
-                                "%s is %s in the file but %s in the cluster"
-                                        .formatted(
-                                                row.path(),
-                                                ValueRange.shown(document.json(row)),
-                                                ValueRange.shown(stored.json(row))))
+                .map(row ->
+                        "%s is %s in the file but %s in the cluster"
+                                .formatted(
+                                        row.path(),
+                                        ValueRange.shown(document.json(row)),
+                                        ValueRange.shown(stored.json(row))))
                 .toList();
     }
 

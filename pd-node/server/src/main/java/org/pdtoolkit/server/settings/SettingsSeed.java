@@ -100,13 +100,11 @@ public final class SettingsSeed implements LeaderService {
     public void startTerm(LeaderTerm term, Consumer<String> done) {
         var unused =
                 seed(new LeaderWriter(kv, term))
-                        .whenComplete(
-                                (written, failure) ->
-                                        done.accept(
-                                                failure == null
-                                                        ? null
-                                                        : KvException.unwrapped(failure)
-                                                                .toString()));
+                        .whenComplete((written, failure) ->
+                                done.accept(
+                                        failure == null
+                                                ? null
+                                                : KvException.unwrapped(failure).toString()));
     }
 
     @Override
@@ -173,15 +171,14 @@ public final class SettingsSeed implements LeaderService {
                         : CompletableFuture.completedFuture(Optional.empty());
         Runnable retry = () -> logDifferences(clusterKnown, timer);
         var unused =
-                found.thenAccept(
-                        lines -> {
-                            if (lines.isPresent()) {
-                                lines.get().forEach(SettingsSeed::logDifference);
-                            } else {
-                                var unusedRetry =
-                                        timer.schedule(retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
-                            }
-                        });
+                found.thenAccept(lines -> {
+                    if (lines.isPresent()) {
+                        lines.get().forEach(SettingsSeed::logDifference);
+                    } else {
+                        var unusedRetry =
+                                timer.schedule(retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    }
+                });
     }
 
     private static void logDifference(String difference) {
@@ -197,13 +194,12 @@ public final class SettingsSeed implements LeaderService {
      */
     CompletableFuture<Optional<List<String>>> differences() {
         return read(false)
-                .thenApply(
-                        stored -> {
-                            List<String> found = file.differences(stored.withController());
-                            return stored.isNew() && !found.isEmpty()
-                                    ? Optional.empty()
-                                    : Optional.of(found);
-                        });
+                .thenApply(stored -> {
+                    List<String> found = file.differences(stored.withController());
+                    return stored.isNew() && !found.isEmpty()
+                            ? Optional.empty()
+                            : Optional.of(found);
+                });
     }
 
     private CompletableFuture<Stored> read(boolean local) {
@@ -217,13 +213,8 @@ public final class SettingsSeed implements LeaderService {
             reads.add(local ? Op.Range.of(key).asSerializable() : Op.Range.of(key));
         }
         return kv.ranges(reads)
-                .thenApply(
-                        found ->
-                                new Stored(
-                                        pair(found, 0),
-                                        pair(found, 1),
-                                        pair(found, 2),
-                                        pair(found, 3)));
+                .thenApply(found ->
+                        new Stored(pair(found, 0), pair(found, 1), pair(found, 2), pair(found, 3)));
     }
 
     private static KeyValue pair(OpResult.Txn found, int index) {

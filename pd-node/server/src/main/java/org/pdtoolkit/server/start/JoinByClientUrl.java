@@ -154,17 +154,14 @@ final class JoinByClientUrl implements ColdStart {
         }
         boolean denied = status.getCode() == Status.Code.PERMISSION_DENIED;
         return members.stream()
-                .filter(
-                        member ->
-                                denied
-                                        ? request.isLeftover(member)
-                                        : member.learner()
-                                                && JoinEndpoints.isLearnerConflict(status))
+                .filter(member ->
+                        denied
+                                ? request.isLeftover(member)
+                                : member.learner() && JoinEndpoints.isLearnerConflict(status))
                 .max(Comparator.comparing(request::isLeftover))
-                .map(
-                        member ->
-                                "The learner at %s is in the way; if it is unused, stop it and %s"
-                                        .formatted(member.peerUrls(), removal(member)));
+                .map(member ->
+                        "The learner at %s is in the way; if it is unused, stop it and %s"
+                                .formatted(member.peerUrls(), removal(member)));
     }
 
     private Joining addMember(JoinEndpoints endpoints) {
@@ -215,11 +212,8 @@ final class JoinByClientUrl implements ColdStart {
                     "cannot resume the earlier join as member %x: %s empty the data dir %s"
                             .formatted(
                                     id,
-                                    previous.map(
-                                                    m ->
-                                                            "its peer URLs differ; "
-                                                                    + removal(m)
-                                                                    + " and")
+                                    previous.map(m ->
+                                                    "its peer URLs differ; " + removal(m) + " and")
                                             .orElse("the cluster does not have that member;"),
                                     config.dataDir()));
         }

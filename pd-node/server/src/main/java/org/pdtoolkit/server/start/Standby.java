@@ -113,7 +113,7 @@ public final class Standby {
                 decoder.read(heartbeat);
                 Region region = decoder.region(null);
                 if (decoder.carried() && RegionValidator.problem(region) == null) {
-                    empty.share(region, regions.isEmpty() ? null : regions.get(regions.size() - 1));
+                    empty.share(region, regions.isEmpty() ? null : regions.getLast());
                     regions.add(region);
                 }
             }

@@ -120,11 +120,10 @@ class GoldenTest {
             assertEquals(recorded.get("status"), String.valueOf(answer.status()), name);
             assertEquals(expectedBody(recorded), recordable(answer), name);
             recorded.answer()
-                    .forEach(
-                            (field, value) ->
-                                    assertTrue(
-                                            value.equalsIgnoreCase(answer.fields().get(field)),
-                                            name + " " + field + ": " + answer.fields()));
+                    .forEach((field, value) ->
+                            assertTrue(
+                                    value.equalsIgnoreCase(answer.fields().get(field)),
+                                    name + " " + field + ": " + answer.fields()));
             if (!recorded.answer().containsKey("content-type")) {
                 assertEquals(null, answer.fields().get("content-type"), name);
             }

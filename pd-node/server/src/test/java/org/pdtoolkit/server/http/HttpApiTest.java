@@ -208,11 +208,10 @@ class HttpApiTest {
         leader.serving = false;
         leader.leader = Optional.empty();
         CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS)
-                .execute(
-                        () -> {
-                            leader.leader = cluster.placement("pd2").leader;
-                            leader.serving = true;
-                        });
+                .execute(() -> {
+                    leader.leader = cluster.placement("pd2").leader;
+                    leader.serving = true;
+                });
         RawHttp.Response answer = get(node, target);
         assertEquals(usual.status(), answer.status());
         assertEquals(usual.body(), answer.body());

@@ -74,13 +74,12 @@ public final class ScriptedCluster implements AutoCloseable {
         }
         Map<String, Integer> priorities = new ConcurrentHashMap<>();
         List<Member> members = cluster.members();
-        cluster.nodes.forEach(
-                (name, node) -> {
-                    node.placement.members = members;
-                    node.placement.priorities = priorities;
-                    node.placement.onTransfer = cluster::lead;
-                    node.api.complete(cluster.api(name, node));
-                });
+        cluster.nodes.forEach((name, node) -> {
+            node.placement.members = members;
+            node.placement.priorities = priorities;
+            node.placement.onTransfer = cluster::lead;
+            node.api.complete(cluster.api(name, node));
+        });
         cluster.lead("pd1");
         return cluster;
     }
@@ -125,17 +124,16 @@ public final class ScriptedCluster implements AutoCloseable {
 
     private List<Member> members() {
         List<Member> members = new ArrayList<>();
-        nodes.forEach(
-                (name, node) ->
-                        members.add(
-                                new Member(
-                                        // Member IDs above 2^53 and 2^63 test unsigned 64-bit
-                                        // handling.
-                                        0x9000_0000_0000_0001L + members.size(),
-                                        name,
-                                        List.of("http://127.0.0.1:1238" + members.size()),
-                                        List.of(url(node)),
-                                        false)));
+        nodes.forEach((name, node) ->
+                members.add(
+                        new Member(
+                                // Member IDs above 2^53 and 2^63 test unsigned 64-bit
+                                // handling.
+                                0x9000_0000_0000_0001L + members.size(),
+                                name,
+                                List.of("http://127.0.0.1:1238" + members.size()),
+                                List.of(url(node)),
+                                false)));
         return members;
     }
 
@@ -157,11 +155,10 @@ public final class ScriptedCluster implements AutoCloseable {
 
     void bootstrap() {
         nodes.values()
-                .forEach(
-                        node -> {
-                            node.placement.bootstrapped = true;
-                            node.placement.bootstrapTimeNanos = BOOTSTRAP_NANOS;
-                        });
+                .forEach(node -> {
+                    node.placement.bootstrapped = true;
+                    node.placement.bootstrapTimeNanos = BOOTSTRAP_NANOS;
+                });
     }
 
     /**
@@ -170,12 +167,11 @@ public final class ScriptedCluster implements AutoCloseable {
     void lead(String leader) {
         Optional<Member> member =
                 members().stream().filter(candidate -> candidate.name().equals(leader)).findFirst();
-        nodes.forEach(
-                (name, node) -> {
-                    node.placement.serving = name.equals(leader);
-                    node.placement.leader = member;
-                    node.placement.raftLeader = member;
-                });
+        nodes.forEach((name, node) -> {
+            node.placement.serving = name.equals(leader);
+            node.placement.leader = member;
+            node.placement.raftLeader = member;
+        });
     }
 
     /** Replaces the placeholders in a recording with this cluster's values. */
@@ -205,11 +201,10 @@ public final class ScriptedCluster implements AutoCloseable {
     @Override
     public void close() {
         nodes.values()
-                .forEach(
-                        node -> {
-                            node.port.close();
-                            node.router.close();
-                        });
+                .forEach(node -> {
+                    node.port.close();
+                    node.router.close();
+                });
         timer.shutdownNow();
     }
 }

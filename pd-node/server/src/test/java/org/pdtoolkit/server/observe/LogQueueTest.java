@@ -150,6 +150,6 @@ class LogQueueTest {
         assertEquals(1, count(lines, "the cause"));
         assertEquals(0, count(lines, "line 500"));
         assertEquals(1, count(lines, " lines=" + queue.health().droppedLines() + " "));
-        assertTrue(lines.get(lines.size() - 1).contains("line 999"));
+        assertTrue(lines.getLast().contains("line 999"));
     }
 }

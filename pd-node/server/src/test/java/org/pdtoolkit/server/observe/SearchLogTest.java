@@ -107,12 +107,11 @@ class SearchLogTest {
 
     private static List<LogMessage> drain(Iterator<SearchLogResponse> responses) {
         List<LogMessage> found = new ArrayList<>();
-        responses.forEachRemaining(
-                response -> {
-                    assertTrue(response.getMessagesCount() > 0, "TiDB stops at an empty response");
-                    assertTrue(response.getSerializedSize() < 4 << 20, "too large for TiDB");
-                    found.addAll(response.getMessagesList());
-                });
+        responses.forEachRemaining(response -> {
+            assertTrue(response.getMessagesCount() > 0, "TiDB stops at an empty response");
+            assertTrue(response.getSerializedSize() < 4 << 20, "too large for TiDB");
+            found.addAll(response.getMessagesList());
+        });
         return found;
     }
 

@@ -192,13 +192,11 @@ class RecordedResponsesTest {
         }
         return Stream.of(text.split("\n== "))
                 .skip(1)
-                .map(
-                        session -> {
-                            List<String> lines = session.lines().toList();
-                            return DynamicTest.dynamicTest(
-                                    lines.get(0),
-                                    () -> play(steps(lines.subList(1, lines.size()))));
-                        });
+                .map(session -> {
+                    List<String> lines = session.lines().toList();
+                    return DynamicTest.dynamicTest(
+                            lines.get(0), () -> play(steps(lines.subList(1, lines.size()))));
+                });
     }
 
     private static List<Step> steps(List<String> lines) {

@@ -165,14 +165,13 @@ class ServiceManagerTest {
         try (NotifyListener systemd = listen()) {
             NotifySocket socket = new NotifySocket(systemd.address(), false);
             CompletableFuture<Void> sent =
-                    CompletableFuture.runAsync(
-                            () -> {
-                                try {
-                                    socket.send("READY=1", "STATUS=leads the cluster");
-                                } catch (IOException e) {
-                                    throw new UncheckedIOException(e);
-                                }
-                            });
+                    CompletableFuture.runAsync(() -> {
+                        try {
+                            socket.send("READY=1", "STATUS=leads the cluster");
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    });
 
             systemd.await("READY=1");
             systemd.await("STATUS=leads the cluster");

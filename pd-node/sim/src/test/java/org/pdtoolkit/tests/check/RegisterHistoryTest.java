@@ -162,7 +162,7 @@ class RegisterHistoryTest {
             if (someOrderFits(rest, order)) {
                 return true;
             }
-            order.remove(order.size() - 1);
+            order.removeLast();
         }
         return false;
     }

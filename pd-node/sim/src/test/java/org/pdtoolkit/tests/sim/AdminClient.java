@@ -238,11 +238,10 @@ final class AdminClient extends AuditedClient {
         request(
                 "add operator",
                 request ->
-                        request.query(
-                                state -> {
-                                    operator.start(state);
-                                    return null;
-                                }));
+                        request.query(state -> {
+                            operator.start(state);
+                            return null;
+                        }));
     }
 
     private void changeScheduler(SchedulerType type, long storeId) {

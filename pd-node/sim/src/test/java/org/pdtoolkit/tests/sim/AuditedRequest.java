@@ -104,31 +104,29 @@ final class AuditedRequest implements PdScheduling, PdKv {
 
     @Override
     public <T> CompletableFuture<T> change(Function<Scheduling, Change<T>> decision) {
-        return server.cluster.change(
-                state -> {
-                    Change<T> change = audit(state, decision);
-                    return new Change<>(
-                            change.writes(),
-                            written -> {
-                                if (!change.writes().isEmpty()) {
-                                    onChange("the records " + change.writes().keySet());
-                                }
-                                return audit(written, change.result());
-                            });
-                });
+        return server.cluster.change(state -> {
+            Change<T> change = audit(state, decision);
+            return new Change<>(
+                    change.writes(),
+                    written -> {
+                        if (!change.writes().isEmpty()) {
+                            onChange("the records " + change.writes().keySet());
+                        }
+                        return audit(written, change.result());
+                    });
+        });
     }
 
     @Override
     public CompletableFuture<OpResult.Txn> write(Op.Txn txn) {
         return server.driver
                 .write(txn)
-                .thenApply(
-                        result -> {
-                            if (result.succeeded()) {
-                                onChange("the store at revision " + result.revision());
-                            }
-                            return result;
-                        });
+                .thenApply(result -> {
+                    if (result.succeeded()) {
+                        onChange("the store at revision " + result.revision());
+                    }
+                    return result;
+                });
     }
 
     @Override

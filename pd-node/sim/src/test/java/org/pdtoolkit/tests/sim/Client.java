@@ -98,18 +98,14 @@ abstract class Client {
         int life = target.life();
         var unused =
                 request.get()
-                        .whenComplete(
-                                (result, failure) -> {
-                                    if (life == target.life()) {
-                                        if (failure == null && isService(result)) {
-                                            target.checkMayServe(asked);
-                                        }
-                                        world.at(
-                                                delay(),
-                                                "answer",
-                                                () -> outcome.accept(result, failure));
-                                    }
-                                });
+                        .whenComplete((result, failure) -> {
+                            if (life == target.life()) {
+                                if (failure == null && isService(result)) {
+                                    target.checkMayServe(asked);
+                                }
+                                world.at(delay(), "answer", () -> outcome.accept(result, failure));
+                            }
+                        });
     }
 
     /** Returns false for a response that any member may send, because it only refuses. */

@@ -63,14 +63,13 @@ class DrAutoSyncSimulationTest {
     }
 
     private void startCluster() {
-        world.afterEvent(
-                () -> {
-                    long revision = invariants.state().revision();
-                    invariants.afterEvent(members.nodes, members::isCurrent);
-                    if (invariants.state().revision() != revision) {
-                        recordState();
-                    }
-                });
+        world.afterEvent(() -> {
+            long revision = invariants.state().revision();
+            invariants.afterEvent(members.nodes, members::isCurrent);
+            if (invariants.state().revision() != revision) {
+                recordState();
+            }
+        });
         members.heal();
         stores.start(members, invariants);
         await("all stores to register", () -> invariants.state().stores().size() >= 4);
@@ -109,7 +108,7 @@ class DrAutoSyncSimulationTest {
     }
 
     private boolean isCurrent(String state) {
-        return !states.isEmpty() && states.get(states.size() - 1).equals(state);
+        return !states.isEmpty() && states.getLast().equals(state);
     }
 
     private void awaitState(String state) {

@@ -474,12 +474,11 @@ class FailoverTest {
 
     @Test
     void aSlowDiskCostsNoLeader() {
-        assertKeepsItsLeader(
-                (cluster, node) -> {
-                    node.slowDisk = 0.5;
-                    node.slowDiskMax = TICK;
-                    node.stickDisk(cluster.world.logUniform(World.MILLI, 6 * TICK));
-                });
+        assertKeepsItsLeader((cluster, node) -> {
+            node.slowDisk = 0.5;
+            node.slowDiskMax = TICK;
+            node.stickDisk(cluster.world.logUniform(World.MILLI, 6 * TICK));
+        });
     }
 
     /**
@@ -488,20 +487,18 @@ class FailoverTest {
      */
     @Test
     void aLeaderThatOnlySeemsGoneKeepsItsPlace() {
-        assertKeepsItsLeader(
-                (cluster, any) ->
-                        cluster.network.cut(follower(cluster), cluster.leader(), 15 * TICK));
+        assertKeepsItsLeader((cluster, any) ->
+                cluster.network.cut(follower(cluster), cluster.leader(), 15 * TICK));
     }
 
     @Test
     void aMemberThatWasCutOffCostsNoLeader() {
-        assertKeepsItsLeader(
-                (cluster, any) -> {
-                    for (Node node : cluster.nodes) {
-                        cluster.network.cut(follower(cluster), node, 15 * TICK);
-                        cluster.network.cut(node, follower(cluster), 15 * TICK);
-                    }
-                });
+        assertKeepsItsLeader((cluster, any) -> {
+            for (Node node : cluster.nodes) {
+                cluster.network.cut(follower(cluster), node, 15 * TICK);
+                cluster.network.cut(node, follower(cluster), 15 * TICK);
+            }
+        });
     }
 
     /** Returns the same follower every time, so that the leader keeps its quorum. */

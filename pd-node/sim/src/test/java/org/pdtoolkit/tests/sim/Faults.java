@@ -286,25 +286,21 @@ final class Faults {
         switch (world.random.nextInt(3)) {
             case 0 -> {
                 world.count("fault.raft transfer");
-                node.arrive(
-                        () -> {
-                            var unused =
-                                    node.runtime().consensus().transferLeader(target.memberId());
-                        });
+                node.arrive(() -> {
+                    var unused = node.runtime().consensus().transferLeader(target.memberId());
+                });
             }
             case 1 -> {
                 world.count("fault.leader transfer");
-                node.arrive(
-                        () -> {
-                            var unused = node.driver().transferLeader(target.name);
-                        });
+                node.arrive(() -> {
+                    var unused = node.driver().transferLeader(target.name);
+                });
             }
             default -> {
                 world.count("fault.leader resigns");
-                node.arrive(
-                        () -> {
-                            var unused = node.driver().resignLeader();
-                        });
+                node.arrive(() -> {
+                    var unused = node.driver().resignLeader();
+                });
             }
         }
         if (world.chance(0.4)) {
@@ -325,10 +321,9 @@ final class Faults {
         world.count("fault.leader priority");
         Node target = anyNode();
         int value = world.random.nextInt(-1, 5);
-        node.arrive(
-                () -> {
-                    var unused = node.driver().setLeaderPriority(target.name, value);
-                });
+        node.arrive(() -> {
+            var unused = node.driver().setLeaderPriority(target.name, value);
+        });
     }
 
     /** Corrupts the node's disk, but only if the others can keep a quorum without it. */

@@ -165,10 +165,8 @@ final class GcClient extends AuditedClient {
                         request.server
                                 .driver
                                 .allocateGlobalTimestamps(1)
-                                .thenCompose(
-                                        now ->
-                                                safePoints(request)
-                                                        .advanceTxnSafePoint(keyspace, now)),
+                                .thenCompose(now ->
+                                        safePoints(request).advanceTxnSafePoint(keyspace, now)),
                 (advance, failure) -> {
                     if (failure == null
                             && advance.blocker().filter(this::outlivesItsTtl).isPresent()) {
@@ -274,16 +272,15 @@ final class GcClient extends AuditedClient {
                             Timestamps.physicalMillis(request.server.driver.lastTimestamp())
                                     - 1_000;
                     return set(safePoints(request), key, ts, ttlSeconds, legacy)
-                            .thenApply(
-                                    held -> {
-                                        long at = Math.min(before, request.server.wallMillis());
-                                        return held
-                                                ? new Promise(
-                                                        ts,
-                                                        at + ttlSeconds * 1_000,
-                                                        tso + ttlSeconds * 1_000)
-                                                : null;
-                                    });
+                            .thenApply(held -> {
+                                long at = Math.min(before, request.server.wallMillis());
+                                return held
+                                        ? new Promise(
+                                                ts,
+                                                at + ttlSeconds * 1_000,
+                                                tso + ttlSeconds * 1_000)
+                                        : null;
+                            });
                 },
                 (promise, failure) -> {
                     if (promise != null) {

@@ -92,10 +92,8 @@ final class GcInvariants {
             if (now >= nextExpiryMillis) {
                 long bound = state.timestampBoundMillis();
                 promises.values()
-                        .removeIf(
-                                promise ->
-                                        promise.untilMillis() <= now
-                                                && promise.untilTsoMillis() <= bound);
+                        .removeIf(promise ->
+                                promise.untilMillis() <= now && promise.untilTsoMillis() <= bound);
                 nextExpiryMillis =
                         promises.values().stream()
                                 .mapToLong(Promise::untilMillis)
@@ -136,22 +134,20 @@ final class GcInvariants {
                                 <= Math.max(
                                         before.timestampBoundMillis(), now.timestampBoundMillis()),
                 () -> "a safe point is in the future: " + txn + " in keyspace " + keyspace);
-        promises.forEach(
-                (key, promise) -> {
-                    boolean applies =
-                            key.keyspace() == keyspace || (global && key.keyspace() == GLOBAL);
-                    world.check(
-                            !applies || txn <= promise.ts(),
-                            () ->
-                                    "a safe point passed a barrier: "
-                                            + txn
-                                            + " in keyspace "
-                                            + keyspace
-                                            + " is after "
-                                            + key
-                                            + ", "
-                                            + promise);
-                });
+        promises.forEach((key, promise) -> {
+            boolean applies = key.keyspace() == keyspace || (global && key.keyspace() == GLOBAL);
+            world.check(
+                    !applies || txn <= promise.ts(),
+                    () ->
+                            "a safe point passed a barrier: "
+                                    + txn
+                                    + " in keyspace "
+                                    + keyspace
+                                    + " is after "
+                                    + key
+                                    + ", "
+                                    + promise);
+        });
         if (gc > before.gcSafePoint(keyspace)) {
             world.count("gc.safe point advanced");
         }

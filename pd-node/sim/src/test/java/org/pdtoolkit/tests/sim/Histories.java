@@ -303,8 +303,7 @@ final class Histories implements MemberObserver {
         Copy copy = copy(node);
         entries.forEach(entry -> copy.entries.put(entry.index(), entry.data().hashCode()));
         boolean own =
-                entries.get(entries.size() - 1).term() == state.term()
-                        && !copy.senders.containsKey(state.term());
+                entries.getLast().term() == state.term() && !copy.senders.containsKey(state.term());
         if (own && copy.lineage == null) {
             copy.lineage = new Lineage(copy.source, 0, recoveries);
         } else if (!own && copy.senders.floorEntry(state.term()) != null) {

@@ -227,13 +227,12 @@ final class Invariants implements MemberObserver {
         }
         int candidate = Long.hashCode(node.memberId());
         Set<Long> voters = new TreeSet<>();
-        members.forEach(
-                (number, id) -> {
-                    Integer vote = voteOfTerm.get(new Position(term, number));
-                    if (vote != null && vote == candidate) {
-                        voters.add(id);
-                    }
-                });
+        members.forEach((number, id) -> {
+            Integer vote = voteOfTerm.get(new Position(term, number));
+            if (vote != null && vote == candidate) {
+                voters.add(id);
+            }
+        });
         history.checkElected(node, voters, candidacy.index(), log);
     }
 

@@ -35,11 +35,10 @@ final class KvClient extends Client {
         }
 
         void check(World world) {
-            registers.forEach(
-                    (key, history) ->
-                            world.check(
-                                    history.isLinearizable(),
-                                    () -> "the calls on key " + key + " are not linearizable"));
+            registers.forEach((key, history) ->
+                    world.check(
+                            history.isLinearizable(),
+                            () -> "the calls on key " + key + " are not linearizable"));
             checkRevisions(world);
         }
 

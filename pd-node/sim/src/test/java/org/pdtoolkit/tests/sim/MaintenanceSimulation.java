@@ -65,7 +65,7 @@ final class MaintenanceSimulation extends ServerSimulation {
         for (int zone = 0; zone < 3; zone++) {
             String name = "z" + zone;
             List<Long> ids = stores.ids(client -> client.isInZone(name));
-            alice.doomed = zone == 2 ? ids.get(ids.size() - 1) : 0;
+            alice.doomed = zone == 2 ? ids.getLast() : 0;
             restart(ids, zone == killIn);
         }
         awaitExpiry(alice.doomed);

@@ -214,12 +214,11 @@ final class MemberHistory {
         }
         unaware.headMap(index, true).values().forEach(voters -> voters.remove(id));
         unaware.values().removeIf(Set::isEmpty);
-        removedAt.forEach(
-                (gone, removal) -> {
-                    if (!unaware.containsKey(removal)) {
-                        goneSince.putIfAbsent(gone, world.now());
-                    }
-                });
+        removedAt.forEach((gone, removal) -> {
+            if (!unaware.containsKey(removal)) {
+                goneSince.putIfAbsent(gone, world.now());
+            }
+        });
     }
 
     boolean isChange(long index) {

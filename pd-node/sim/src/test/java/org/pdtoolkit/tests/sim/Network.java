@@ -348,15 +348,11 @@ final class Network {
             var unused =
                     to.handler
                             .promote(learner)
-                            .whenComplete(
-                                    (members, failure) ->
-                                            world.at(
-                                                    delay(),
-                                                    "promoted",
-                                                    () ->
-                                                            self.enter(
-                                                                    life,
-                                                                    () -> end(answer, failure))));
+                            .whenComplete((members, failure) ->
+                                    world.at(
+                                            delay(),
+                                            "promoted",
+                                            () -> self.enter(life, () -> end(answer, failure))));
         }
 
         private static void end(CompletableFuture<Void> answer, Throwable failure) {

@@ -181,12 +181,9 @@ final class OlderCopySimulation implements Scenario, MemberObserver {
         CompletableFuture<Void> unused =
                 node.kv()
                         .range(Op.Range.of(KEY))
-                        .thenAccept(
-                                result ->
-                                        world.at(
-                                                0,
-                                                "answer",
-                                                () -> onAnswer(node, result.first() != null)));
+                        .thenAccept(result ->
+                                world.at(
+                                        0, "answer", () -> onAnswer(node, result.first() != null)));
     }
 
     private void onAnswer(Node node, boolean present) {

@@ -240,7 +240,7 @@ enum PlantedBug implements Mutation {
         public long lastIndex() {
             return state == null || entries.isEmpty()
                     ? inner.lastIndex()
-                    : entries.get(entries.size() - 1).index();
+                    : entries.getLast().index();
         }
 
         @Override

@@ -89,11 +89,8 @@ final class Procedures {
         List<Node> sources = hosts.all(node -> node.serving() && histories.isGoodCopy(node));
         if (!backups.isEmpty()) {
             sources =
-                    hosts.all(
-                            node ->
-                                    node.isRunning()
-                                            && histories.isGoodCopy(node)
-                                            && hasStores(node));
+                    hosts.all(node ->
+                            node.isRunning() && histories.isGoodCopy(node) && hasStores(node));
         }
         if (!sources.isEmpty()) {
             Node source = world.any(sources);
@@ -122,7 +119,7 @@ final class Procedures {
     }
 
     Backup newestBackup() {
-        return backups.get(backups.size() - 1);
+        return backups.getLast();
     }
 
     /** Returns the hosts on which a restored cluster runs. */

@@ -34,11 +34,9 @@ final class PromotedLearner implements Scenario {
         cluster.await(() -> !node.runtime().consensus().isLearner());
         node.losePower();
         node.start();
-        world.afterEvent(
-                () ->
-                        world.check(
-                                !node.runtime().consensus().isLearner(),
-                                "pd2 answers as a learner again"));
+        world.afterEvent(() ->
+                world.check(
+                        !node.runtime().consensus().isLearner(), "pd2 answers as a learner again"));
         world.runFor(3 * World.SECOND);
     }
 }

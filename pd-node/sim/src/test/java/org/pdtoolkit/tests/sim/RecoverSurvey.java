@@ -120,24 +120,23 @@ final class RecoverSurvey {
                 OrderedStore.View view = storage.ordered().view()) {
             LogStore log = storage.log();
             return StoredGroup.identity(log)
-                    .map(
-                            self -> {
-                                MemberIdentity identity =
-                                        new MemberIdentity(
-                                                "",
-                                                id(self.memberId()),
-                                                id(self.clusterId()),
-                                                "",
-                                                history(StoredGroup.history(view, log, self)),
-                                                List.of(),
-                                                List.of());
-                                return stopped(
-                                        file,
-                                        identity,
-                                        storage,
-                                        StoredGroup.members(view),
-                                        StoredGroup.isRemoved(view, directory, self.memberId()));
-                            });
+                    .map(self -> {
+                        MemberIdentity identity =
+                                new MemberIdentity(
+                                        "",
+                                        id(self.memberId()),
+                                        id(self.clusterId()),
+                                        "",
+                                        history(StoredGroup.history(view, log, self)),
+                                        List.of(),
+                                        List.of());
+                        return stopped(
+                                file,
+                                identity,
+                                storage,
+                                StoredGroup.members(view),
+                                StoredGroup.isRemoved(view, directory, self.memberId()));
+                    });
         } catch (StorageException damaged) {
             return Optional.empty();
         }
@@ -163,14 +162,9 @@ final class RecoverSurvey {
 
     private static List<MemberReport.Listed> listed(List<Member> members) {
         return members.stream()
-                .map(
-                        m ->
-                                new MemberReport.Listed(
-                                        id(m.id()),
-                                        m.name(),
-                                        m.peerUrls(),
-                                        m.clientUrls(),
-                                        m.learner()))
+                .map(m ->
+                        new MemberReport.Listed(
+                                id(m.id()), m.name(), m.peerUrls(), m.clientUrls(), m.learner()))
                 .toList();
     }
 

@@ -48,11 +48,10 @@ class RestartedVoterTest {
         new ShorterTimeout(
                         2,
                         node ->
-                                assertDoesNotThrow(
-                                        () ->
-                                                DurableFiles.replace(
-                                                        fileOf(node),
-                                                        text.getBytes(StandardCharsets.UTF_8))))
+                                assertDoesNotThrow(() ->
+                                        DurableFiles.replace(
+                                                fileOf(node),
+                                                text.getBytes(StandardCharsets.UTF_8))))
                 .run();
     }
 

@@ -85,11 +85,10 @@ final class SeedRunner {
         report(count);
         assertAll(
                 failures.stream()
-                        .map(
-                                failure ->
-                                        () -> {
-                                            throw failure;
-                                        }));
+                        .map(failure ->
+                                () -> {
+                                    throw failure;
+                                }));
     }
 
     /** Runs one seed and returns the hash of its events. */

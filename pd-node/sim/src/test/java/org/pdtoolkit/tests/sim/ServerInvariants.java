@@ -218,19 +218,18 @@ final class ServerInvariants {
     }
 
     void checkTombstones() {
-        tombstones.forEach(
-                (id, givenUp) ->
-                        world.check(
-                                givenUp || model.peerCount(id) == 0,
-                                () ->
-                                        (declaredFailedAt.getOrDefault(id, List.of()).isEmpty()
-                                                        ? "a store with peers"
-                                                        : "a connected store")
-                                                + " is Tombstone: store "
-                                                + id
-                                                + " has "
-                                                + model.peerCount(id)
-                                                + " peers"));
+        tombstones.forEach((id, givenUp) ->
+                world.check(
+                        givenUp || model.peerCount(id) == 0,
+                        () ->
+                                (declaredFailedAt.getOrDefault(id, List.of()).isEmpty()
+                                                ? "a store with peers"
+                                                : "a connected store")
+                                        + " is Tombstone: store "
+                                        + id
+                                        + " has "
+                                        + model.peerCount(id)
+                                        + " peers"));
     }
 
     // ---- no id repeats ------------------------------------------------------------------------

@@ -235,13 +235,12 @@ final class ServerProcess implements TimeSource, ClusterExecutors {
         call.send(request);
         call.halfClose();
         return call.closed()
-                .thenApply(
-                        status -> {
-                            if (!status.isOk()) {
-                                throw status.asRuntimeException();
-                            }
-                            return response.get(0);
-                        });
+                .thenApply(status -> {
+                    if (!status.isOk()) {
+                        throw status.asRuntimeException();
+                    }
+                    return response.get(0);
+                });
     }
 
     @Override

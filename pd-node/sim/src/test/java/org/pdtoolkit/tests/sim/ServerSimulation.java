@@ -51,21 +51,19 @@ class ServerSimulation implements Scenario {
     public void run() {
         List<FailureLog.Entry> internalErrors = FailureLog.entries();
         Predicate<Node> current = members::isCurrent;
-        world.afterEvent(
-                () -> {
-                    invariants.afterEvent(members.nodes, current);
-                    storeCache.observe(invariants.state());
-                });
+        world.afterEvent(() -> {
+            invariants.afterEvent(members.nodes, current);
+            storeCache.observe(invariants.state());
+        });
         members.start();
         storeCache.start();
         gc.start();
         play();
         world.check(
                 FailureLog.entries().stream()
-                        .allMatch(
-                                entry ->
-                                        internalErrors.contains(entry)
-                                                || addsOnlyAKill(entry, internalErrors)),
+                        .allMatch(entry ->
+                                internalErrors.contains(entry)
+                                        || addsOnlyAKill(entry, internalErrors)),
                 () -> "a server caught an internal error: " + FailureLog.entries());
         stores.model.counts().forEach(world::count);
     }
@@ -210,12 +208,11 @@ class ServerSimulation implements Scenario {
         CompletableFuture<Void> unused =
                 leader.timestamps
                         .minResolved()
-                        .thenAccept(
-                                resolved -> {
-                                    if (Long.compareUnsigned(resolved, target) >= 0) {
-                                        onReached.run();
-                                    }
-                                });
+                        .thenAccept(resolved -> {
+                            if (Long.compareUnsigned(resolved, target) >= 0) {
+                                onReached.run();
+                            }
+                        });
     }
 
     /** Repeats {@code step} every second, without faults, until the condition holds. */

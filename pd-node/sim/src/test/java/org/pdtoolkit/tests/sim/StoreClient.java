@@ -98,10 +98,8 @@ final class StoreClient extends Client {
     boolean isInZone(String zone) {
         return meta != null
                 && meta.getLabelsList().stream()
-                        .anyMatch(
-                                label ->
-                                        label.getKey().equals("zone")
-                                                && label.getValue().equals(zone));
+                        .anyMatch(label ->
+                                label.getKey().equals("zone") && label.getValue().equals(zone));
     }
 
     boolean isDestroyed() {

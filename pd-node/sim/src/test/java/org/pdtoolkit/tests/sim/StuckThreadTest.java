@@ -152,12 +152,11 @@ class StuckThreadTest {
     void aPauseOfTheWholeProcessIsNoStall() {
         Cluster cluster = new Cluster(1, 3);
         cluster.nodes.forEach(node -> node.pause(10 * World.SECOND));
-        cluster.world.afterEvent(
-                () -> {
-                    for (Node node : cluster.nodes) {
-                        cluster.world.check(!node.runtime().consensus().isSlow(), "slow");
-                    }
-                });
+        cluster.world.afterEvent(() -> {
+            for (Node node : cluster.nodes) {
+                cluster.world.check(!node.runtime().consensus().isSlow(), "slow");
+            }
+        });
         run(cluster, 12);
     }
 

@@ -121,11 +121,10 @@ class SuccessionTest {
                         .orElseThrow();
         other.setBlocked("cluster", true);
         leader.kill();
-        cluster.await(
-                () ->
-                        isolated.runtime().consensus().latestElection().rounds().stream()
-                                .filter(round -> round.candidate() == isolated.memberId())
-                                .flatMap(round -> round.votes().stream())
-                                .anyMatch(vote -> vote.result() == VoteRound.Result.NEWER_LOG));
+        cluster.await(() ->
+                isolated.runtime().consensus().latestElection().rounds().stream()
+                        .filter(round -> round.candidate() == isolated.memberId())
+                        .flatMap(round -> round.votes().stream())
+                        .anyMatch(vote -> vote.result() == VoteRound.Result.NEWER_LOG));
     }
 }

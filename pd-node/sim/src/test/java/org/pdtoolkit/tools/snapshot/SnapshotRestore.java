@@ -25,16 +25,14 @@ public final class SnapshotRestore {
         BootstrapState group = BootstrapState.of(cluster, member.name());
         PendingRecovery recovery = new PendingRecovery(Optional.of(RecoveryMargins.DEFAULT));
         try (NewDirectory target = NewDirectory.begin(member.dataDir(), member.storage())) {
-            target.build(
-                    sink -> {
-                        ContentEncoder encoder = new ContentEncoder();
-                        ContentDecoder.decodeSnapshot(
-                                "backup",
-                                new ByteArrayInputStream(snapshot),
-                                new RestoreTransformer(
-                                        ContentSink.all(sink, encoder), group, 0, recovery));
-                        return encoder.sha256();
-                    });
+            target.build(sink -> {
+                ContentEncoder encoder = new ContentEncoder();
+                ContentDecoder.decodeSnapshot(
+                        "backup",
+                        new ByteArrayInputStream(snapshot),
+                        new RestoreTransformer(ContentSink.all(sink, encoder), group, 0, recovery));
+                return encoder.sha256();
+            });
         }
     }
 }

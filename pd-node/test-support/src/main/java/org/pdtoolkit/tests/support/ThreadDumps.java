@@ -15,12 +15,10 @@ final class ThreadDumps {
     /** Prints this JVM's threads, and makes each JVM below it print its own to its output. */
     static void ofThisJvmAndItsDescendants() {
         Thread.getAllStackTraces()
-                .forEach(
-                        (thread, stack) -> {
-                            System.err.println('"' + thread.getName() + "\" " + thread.getState());
-                            Arrays.stream(stack)
-                                    .forEach(frame -> System.err.println("\tat " + frame));
-                        });
+                .forEach((thread, stack) -> {
+                    System.err.println('"' + thread.getName() + "\" " + thread.getState());
+                    Arrays.stream(stack).forEach(frame -> System.err.println("\tat " + frame));
+                });
         List<String> pids =
                 ProcessHandle.current()
                         .descendants()

@@ -123,13 +123,12 @@ public final class CrowdBench implements AutoCloseable {
             StreamObserver<WatchRequest> stream =
                     WatchGrpc.newStub(member(from / WATCHERS_PER_STREAM))
                             .watch(
-                                    observer(
-                                            (WatchResponse response) -> {
-                                                if (response.getCreated()) {
-                                                    created.incrementAndGet();
-                                                }
-                                                events.addAndGet(response.getEventsCount());
-                                            }));
+                                    observer((WatchResponse response) -> {
+                                        if (response.getCreated()) {
+                                            created.incrementAndGet();
+                                        }
+                                        events.addAndGet(response.getEventsCount());
+                                    }));
             for (int i = from; i < Math.min(size, from + WATCHERS_PER_STREAM); i++) {
                 stream.onNext(
                         WatchRequest.newBuilder()

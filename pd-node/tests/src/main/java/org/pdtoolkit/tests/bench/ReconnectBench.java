@@ -38,14 +38,13 @@ public final class ReconnectBench {
             ProcessBuilder clients =
                     new ProcessBuilder(List.of(arguments).subList(4, arguments.length)).inheritIO();
             FutureTask<Double> reconnects =
-                    new FutureTask<>(
-                            () -> {
-                                long began = System.nanoTime();
-                                if (clients.start().waitFor() != 0) {
-                                    throw new IOException("not all clients could connect");
-                                }
-                                return Timing.millisSince(began) / 1_000;
-                            });
+                    new FutureTask<>(() -> {
+                        long began = System.nanoTime();
+                        if (clients.start().waitFor() != 0) {
+                            throw new IOException("not all clients could connect");
+                        }
+                        return Timing.millisSince(began) / 1_000;
+                    });
             CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(reconnects);
             List<Double> millis = ScheduledTimestamps.measure(url, tls, header, SECONDS);
             System.out.printf(

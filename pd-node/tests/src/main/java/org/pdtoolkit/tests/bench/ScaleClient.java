@@ -143,10 +143,9 @@ public final class ScaleClient {
                 };
         CompletableFuture.allOf(
                         IntStream.range(0, Math.min(CONNECTIONS, until - from))
-                                .mapToObj(
-                                        i ->
-                                                CompletableFuture.runAsync(
-                                                        post, task -> new Thread(task).start()))
+                                .mapToObj(i ->
+                                        CompletableFuture.runAsync(
+                                                post, task -> new Thread(task).start()))
                                 .toArray(CompletableFuture<?>[]::new))
                 .join();
     }

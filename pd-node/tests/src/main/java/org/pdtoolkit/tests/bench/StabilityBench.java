@@ -119,7 +119,7 @@ public final class StabilityBench {
                 if (members > 1 || !fault.affectsLinks()) {
                     System.err.println("bench: " + fault.name() + ", members: " + members);
                     rows.add(run(fault, members));
-                    System.err.println("bench:   " + line(rows.get(rows.size() - 1)));
+                    System.err.println("bench:   " + line(rows.getLast()));
                 }
             }
         }

@@ -220,12 +220,9 @@ public class LocalCluster implements AutoCloseable {
 
     /** Waits until every member responds. */
     public void awaitAll(Duration timeout) {
-        clientUrls.forEach(
-                url ->
-                        endpoints.awaitQuietly(
-                                "response from " + url,
-                                timeout,
-                                () -> endpoints.members(url).isPresent()));
+        clientUrls.forEach(url ->
+                endpoints.awaitQuietly(
+                        "response from " + url, timeout, () -> endpoints.members(url).isPresent()));
     }
 
     @Override

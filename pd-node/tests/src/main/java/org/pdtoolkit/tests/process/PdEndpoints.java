@@ -112,12 +112,11 @@ public final class PdEndpoints implements AutoCloseable {
     /** Returns the member that names itself as the leader, which it does only while it serves. */
     public Optional<Member> servingLeader() {
         return urls.stream()
-                .flatMap(
-                        url ->
-                                members(url)
-                                        .map(GetMembersResponse::getLeader)
-                                        .filter(leader -> leader.getClientUrlsList().contains(url))
-                                        .stream())
+                .flatMap(url ->
+                        members(url)
+                                .map(GetMembersResponse::getLeader)
+                                .filter(leader -> leader.getClientUrlsList().contains(url))
+                                .stream())
                 .findFirst();
     }
 

@@ -60,9 +60,8 @@ public final class MemberStarts {
                 new HashSet<>(
                         List.of(
                                 new File("/proc")
-                                        .list(
-                                                (folder, name) ->
-                                                        Character.isDigit(name.charAt(0)))));
+                                        .list((folder, name) ->
+                                                Character.isDigit(name.charAt(0)))));
         seen.retainAll(pids);
         List<String> parts = new ArrayList<>();
         for (String pid : pids) {

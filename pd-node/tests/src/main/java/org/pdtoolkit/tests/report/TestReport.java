@@ -89,11 +89,10 @@ public final class TestReport {
     /** Returns the report files of all modules, which are at most two levels below the root. */
     static List<Path> find(Path root) throws IOException {
         try (Stream<Path> files = Files.walk(root, 6)) {
-            return files.filter(
-                            file ->
-                                    root.relativize(file)
-                                            .toString()
-                                            .matches(".+/target/surefire-reports/.*TEST-.*\\.xml"))
+            return files.filter(file ->
+                            root.relativize(file)
+                                    .toString()
+                                    .matches(".+/target/surefire-reports/.*TEST-.*\\.xml"))
                     .sorted()
                     .toList();
         }

@@ -131,13 +131,12 @@ class BurstTest {
                                 "--data-dir=" + directory.resolve("proxy"),
                                 "--client-urls=" + url,
                                 "--endpoints=" + member));
-        tls.ifPresent(
-                files ->
-                        flags.addAll(
-                                List.of(
-                                        "--cert=" + files.certificate(),
-                                        "--key=" + files.key(),
-                                        "--cacert=" + files.authority().orElseThrow())));
+        tls.ifPresent(files ->
+                flags.addAll(
+                        List.of(
+                                "--cert=" + files.certificate(),
+                                "--key=" + files.key(),
+                                "--cacert=" + files.authority().orElseThrow())));
         return new NodeProcess("proxy", flags, directory.resolve("proxy.log"), List.of("-Xmx512m"));
     }
 }

@@ -47,11 +47,10 @@ class TestLevelsTest {
     @Test
     void eachTagStandsWhereTheReleaseCheckLooksForIt() {
         List<String> misplaced = new ArrayList<>();
-        TAGS.forEach(
-                (file, tags) ->
-                        tags.stream()
-                                .filter(tag -> !isRun(tag, file, tags))
-                                .forEach(tag -> misplaced.add(tag + " in " + file)));
+        TAGS.forEach((file, tags) ->
+                tags.stream()
+                        .filter(tag -> !isRun(tag, file, tags))
+                        .forEach(tag -> misplaced.add(tag + " in " + file)));
         assertEquals(List.of(), misplaced, "see run_release_part in scripts/test-release.sh");
     }
 

@@ -64,26 +64,23 @@ final class Deviations {
      */
     List<String> check(Map<String, String> differences) {
         List<String> problems = new ArrayList<>();
-        differences.forEach(
-                (id, difference) -> {
-                    String reason = reasons.get(id);
-                    if (reason == null && !difference.isEmpty()) {
-                        problems.add(id + " differs from the recording: " + difference);
-                    } else if (reason != null
-                            && reason.startsWith("stderr only")
-                            && !difference
-                                    .lines()
-                                    .skip(1)
-                                    .limit(1)
-                                    .allMatch(line -> line.startsWith("stderr: "))) {
-                        // After the title, the player lists the exit code, stdout and then stderr.
-                        problems.add(id + " differs in more than standard error: " + difference);
-                    } else if (reason != null
-                            && difference.isEmpty()
-                            && !reason.startsWith("sometimes")) {
-                        problems.add(id + " matches the recording; remove it from the deviations");
-                    }
-                });
+        differences.forEach((id, difference) -> {
+            String reason = reasons.get(id);
+            if (reason == null && !difference.isEmpty()) {
+                problems.add(id + " differs from the recording: " + difference);
+            } else if (reason != null
+                    && reason.startsWith("stderr only")
+                    && !difference
+                            .lines()
+                            .skip(1)
+                            .limit(1)
+                            .allMatch(line -> line.startsWith("stderr: "))) {
+                // After the title, the player lists the exit code, stdout and then stderr.
+                problems.add(id + " differs in more than standard error: " + difference);
+            } else if (reason != null && difference.isEmpty() && !reason.startsWith("sometimes")) {
+                problems.add(id + " matches the recording; remove it from the deviations");
+            }
+        });
         return problems;
     }
 }

@@ -168,16 +168,15 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
             return new Result(differences, skipped, problems);
         }
         JSON.readValue(file, new TypeReference<Map<String, String>>() {})
-                .forEach(
-                        (id, difference) -> {
-                            if (difference == null) {
-                                skipped.put(id, "not applicable: snapshots are not bbolt files");
-                            } else if (tools.unsupportedCases().contains(id)) {
-                                skipped.put(id, "case needs etcdctl 3.6 or later");
-                            } else {
-                                differences.put(id, difference);
-                            }
-                        });
+                .forEach((id, difference) -> {
+                    if (difference == null) {
+                        skipped.put(id, "not applicable: snapshots are not bbolt files");
+                    } else if (tools.unsupportedCases().contains(id)) {
+                        skipped.put(id, "case needs etcdctl 3.6 or later");
+                    } else {
+                        differences.put(id, difference);
+                    }
+                });
         problems.addAll(deviations.check(differences));
         return new Result(differences, skipped, problems);
     }

@@ -217,19 +217,8 @@ class ArchiveTest {
 
     @Test
     @Tag("long")
-    void anUpgradeToJava25AndANewVersionLeavesNoOldFile() {
-        String jdk = shell.run("grep -ls '^JAVA_VERSION=\"25' /usr/lib/jvm/*/release || true");
-        assumeTrue(!jdk.isEmpty(), "Java 25 is not installed in /usr/lib/jvm");
+    void anUpgradeLeavesNoOldFile() {
         shell.run("touch unpacked/{bin/old,lib/pd-toolkit/pdctl/lib/old.jar}; " + INSTALL);
-        Path javaHome = Path.of(jdk.lines().findFirst().orElseThrow()).getParent();
-        shell =
-                new Shell(
-                        home,
-                        Stream.concat(
-                                        shell.wrapper().stream(),
-                                        Stream.of("env", "JAVA_HOME=" + javaHome))
-                                .toList());
-        assertTrue(shell.run("'my programs'/bin/pd-node --version").contains("Java: 25"));
 
         shell.run("rm unpacked/{bin/old,lib/pd-toolkit/pdctl/lib/old.jar}; " + INSTALL);
 

@@ -108,12 +108,11 @@ final class BuildComparison {
     void assertNothingIsLost() {
         awaitLeader();
         List<String> lost = new ArrayList<>();
-        missing.forEach(
-                (probe, left) -> {
-                    System.out.println("not seen in this build: " + probe + " | " + left);
-                    left.retainAll(features(probe, release));
-                    left.forEach(feature -> lost.add(probe + " | " + feature));
-                });
+        missing.forEach((probe, left) -> {
+            System.out.println("not seen in this build: " + probe + " | " + left);
+            left.retainAll(features(probe, release));
+            left.forEach(feature -> lost.add(probe + " | " + feature));
+        });
         assertEquals("", String.join("\n", lost), "restore these, or list them in intended.txt");
     }
 
@@ -180,12 +179,11 @@ final class BuildComparison {
         Map<?, ?> description = (Map<?, ?>) JsonTree.parse(Bytes.utf8(get(OPENAPI).body()));
         Set<String> routes = new TreeSet<>();
         ((Map<?, ?>) description.get("paths"))
-                .forEach(
-                        (path, methods) -> {
-                            for (Object method : ((Map<?, ?>) methods).keySet()) {
-                                routes.add(method.toString().toUpperCase(Locale.ROOT) + " " + path);
-                            }
-                        });
+                .forEach((path, methods) -> {
+                    for (Object method : ((Map<?, ?>) methods).keySet()) {
+                        routes.add(method.toString().toUpperCase(Locale.ROOT) + " " + path);
+                    }
+                });
         return routes;
     }
 

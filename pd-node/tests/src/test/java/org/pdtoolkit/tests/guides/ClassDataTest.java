@@ -14,10 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.tests.support.Await;
 
-/**
- * Tests {@code scripts/class-data}. Scripts stand in for Java 25, and for a JVM that hangs or
- * fails.
- */
+/** Tests {@code scripts/class-data}. Scripts stand in for a JVM that works, hangs or fails. */
 class ClassDataTest {
     private static final String LAYOUT =
             """
@@ -47,7 +44,7 @@ class ClassDataTest {
 
     private static final String TRAINING =
             """
-            echo "JAVA_VERSION=\\"${MAJOR:-17}\\"" >"$JVM/release"
+            echo 'JAVA_VERSION="25"' >"$JVM/release"
             cat >"$JVM/bin/java" <<'END'
             #!/bin/bash
             for flag; do
@@ -79,21 +76,6 @@ class ClassDataTest {
         for (String list : List.of("lists/pd-node.classes", "lists/pdctl.classes")) {
             assertEquals("java/lang/Object\n", Files.readString(home.resolve(list)));
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"17, true", "25, false"})
-    void pdctlsListHasRareCommandsOnlyIfTheJvmLoadsClassesOnDemand(int major, boolean rare)
-            throws IOException {
-        String variables =
-                "export ROOT='%s' JVM=jdk MAJOR=%d BEHAVIOR='%s'; "
-                        .formatted(
-                                GuideHost.ROOT, major, "[[ $* != *ctl.Main* ]] || cat >~/commands");
-        // The members exit at once, which fails the training after pdctl has run.
-        new Shell(home, List.of()).attempt(variables + LAYOUT + TRAINING);
-        List<String> commands = Files.readAllLines(home.resolve("commands"));
-        assertTrue(commands.contains("member"), commands.toString());
-        assertEquals(rare, commands.contains("help"), commands.toString());
     }
 
     @Test

@@ -137,7 +137,8 @@ abstract class DoctorFaults {
                 API + "config/rule",
                 """
                 {"group_id":"pd","id":"z2","role":"learner","count":2,
-                 "label_constraints":[{"key":"zone","op":"in","values":["z2"]}]}""");
+                 "label_constraints":[{"key":"zone","op":"in","values":["z2"]}]}\
+                """);
         assertAdvises(doctor.find("replicas warning", "zone in [z2]"), "change the rule");
         lab.call("DELETE", API + "config/rule/pd/z2", "");
     }
@@ -235,11 +236,8 @@ abstract class DoctorFaults {
                         "a lost quorum",
                         all ->
                                 all.stream()
-                                        .anyMatch(
-                                                p ->
-                                                        p.is(
-                                                                "quorum failed",
-                                                                "1 of 3 members are up")));
+                                        .anyMatch(p ->
+                                                p.is("quorum failed", "1 of 3 members are up")));
 
         assertEquals(
                 List.of("ports", "ports", "quorum", "stores"),

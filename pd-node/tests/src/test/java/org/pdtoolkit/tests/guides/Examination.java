@@ -60,11 +60,10 @@ final class Examination {
         }
         boolean failed = problems.stream().anyMatch(problem -> problem.verdict().equals("failed"));
         assertEquals(failed ? 9 : 0, output.exitCode(), output::toString);
-        problems.removeIf(
-                problem ->
-                        problem.verdict().equals("ok")
-                                || OF_THE_MACHINE.contains(problem.check())
-                                || OF_THE_ZONES.contains(problem.check()));
+        problems.removeIf(problem ->
+                problem.verdict().equals("ok")
+                        || OF_THE_MACHINE.contains(problem.check())
+                        || OF_THE_ZONES.contains(problem.check()));
         return problems;
     }
 

@@ -99,7 +99,7 @@ final class FaultyHost implements AutoCloseable {
                                 HostFaults.CLOCK_FILE,
                                 HostFaults.DISK_FILE,
                                 HostFaults.FAULTS_FILE,
-                                plain.get(plain.size() - 1)));
+                                plain.getLast()));
         // The members poll the files every 10 ms.
         host.install(
                 "chronyc", "#!/usr/bin/env bash\nrm -f \"$GUIDE_HOST\"/run/*.clock\nsleep 0.2\n");
@@ -127,11 +127,11 @@ final class FaultyHost implements AutoCloseable {
                 ? common
                 : common
                         + """
-                [security]
-                cacert-path = "/etc/pd-node/ca.crt"
-                cert-path = "/etc/pd-node/NAME.crt"
-                key-path = "/etc/pd-node/NAME.key"
-                """;
+                        [security]
+                        cacert-path = "/etc/pd-node/ca.crt"
+                        cert-path = "/etc/pd-node/NAME.crt"
+                        key-path = "/etc/pd-node/NAME.key"
+                        """;
     }
 
     /** Starts three members, and waits until all are healthy and one leads. */

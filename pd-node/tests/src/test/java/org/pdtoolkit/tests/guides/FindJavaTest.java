@@ -21,7 +21,7 @@ class FindJavaTest {
               printf '#!/bin/sh\\necho \\047%s version "%s"\\047 >&2\\n' "$1" "$2" >"$1/bin/java"
               chmod +x "$1/bin/java"
             }
-            jvm jdk8/jre 1.8.0_422; jvm wrapper 11.0.2; jvm jdk21 21.0.1
+            jvm jdk8/jre 1.8.0_422; jvm wrapper 21.0.2; jvm jdk25 25.0.1
             """;
 
     @TempDir private Path home;
@@ -31,13 +31,13 @@ class FindJavaTest {
             delimiter = '|',
             textBlock =
                     """
-                    false | jdk8/jre | 2 | is Java 8; Java 17 or newer is needed
-                    false | wrapper  | 2 | is Java 11; Java 17 or newer is needed
+                    false | jdk8/jre | 2 | is Java 8; Java 25 or newer is needed
+                    false | wrapper  | 2 | is Java 21; Java 25 or newer is needed
                     false | missing  | 2 | which has no bin/java
-                    false | jdk21    | 0 | jdk21 version
+                    false | jdk25    | 0 | jdk25 version
                     true  | jdk8/jre | 0 | runtime version
                     true  | missing  | 0 | runtime version
-                    true  | jdk21    | 0 | jdk21 version
+                    true  | jdk25    | 0 | jdk25 version
                     """)
     void anUnusableJavaIsNamedOrPassedOver(
             boolean packaged, String javaHome, int exit, String says) {
@@ -47,7 +47,7 @@ class FindJavaTest {
                         + GuideHost.ROOT
                         + "'\n"
                         + LAYOUT
-                        + (packaged ? "jvm runtime 17.0.1" : ""));
+                        + (packaged ? "jvm runtime 25.0.1" : ""));
         for (String program : List.of("pdctl", "pd-node")) {
             GuideHost.Result result =
                     shell.attempt(

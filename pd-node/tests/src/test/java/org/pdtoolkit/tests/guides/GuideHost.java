@@ -120,11 +120,8 @@ public final class GuideHost implements AutoCloseable {
         }
         try (Stream<Path> scripts = Files.list(ROOT.resolve("scripts"))) {
             scripts.filter(script -> script.getFileName().toString().startsWith("pd"))
-                    .forEach(
-                            script ->
-                                    launcher(
-                                            script.getFileName().toString(),
-                                            List.of(script.toString())));
+                    .forEach(script ->
+                            launcher(script.getFileName().toString(), List.of(script.toString())));
         }
         // Uses the JVM flags and the class-data archive of the other process tests, whose class
         // path lacks the jars for certificates.

@@ -32,7 +32,8 @@ class IncidentGuideTest {
             """
             hot map --since %s -o json -r --jq '.time.columns as $times | .rows[] | .label as $row \
             | .bytes_per_second | to_entries[] | select(.value > 4000000) \
-            | $row + " " + $times[.key]'""";
+            | $row + " " + $times[.key]'\
+            """;
 
     private static final String LIVE = "pdctl ";
     private static final String BUNDLE = "pdctl --bundle incident.zip ";
@@ -174,11 +175,9 @@ class IncidentGuideTest {
                 Pattern.compile(gap)
                         .matcher(output)
                         .results()
-                        .anyMatch(
-                                period ->
-                                        Instant.parse(period.group(1)).isBefore(storeDown)
-                                                && Instant.parse(period.group(2))
-                                                        .isAfter(storeDown)),
+                        .anyMatch(period ->
+                                Instant.parse(period.group(1)).isBefore(storeDown)
+                                        && Instant.parse(period.group(2)).isAfter(storeDown)),
                 output);
     }
 

@@ -119,26 +119,23 @@ final class MigrationLoad implements AutoCloseable {
 
     private void repeat(int firstMember, long pauseMillis, Step step) {
         Thread thread =
-                new Thread(
-                        () -> {
-                            for (int member = firstMember; running; ) {
-                                ManagedChannel channel =
-                                        endpoints.channel(
-                                                endpoints
-                                                        .urls()
-                                                        .get(member % endpoints.urls().size()));
-                                try {
-                                    step.run(channel);
-                                } catch (StatusRuntimeException
-                                        | StatusException
-                                        | TimeoutException
-                                        | InterruptedException e) {
-                                    channel.resetConnectBackoff();
-                                    member++;
-                                }
-                                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
-                            }
-                        });
+                new Thread(() -> {
+                    for (int member = firstMember; running; ) {
+                        ManagedChannel channel =
+                                endpoints.channel(
+                                        endpoints.urls().get(member % endpoints.urls().size()));
+                        try {
+                            step.run(channel);
+                        } catch (StatusRuntimeException
+                                | StatusException
+                                | TimeoutException
+                                | InterruptedException e) {
+                            channel.resetConnectBackoff();
+                            member++;
+                        }
+                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
+                    }
+                });
         thread.setUncaughtExceptionHandler((ended, failure) -> failures.add(failure));
         threads.add(thread);
         thread.start();

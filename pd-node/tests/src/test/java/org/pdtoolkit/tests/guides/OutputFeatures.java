@@ -53,13 +53,12 @@ final class OutputFeatures {
         if (value instanceof Map<?, ?> fields) {
             features.add(path + " is an object");
             // Some objects have the ids of stores or members as their keys.
-            fields.forEach(
-                    (name, field) ->
-                            addFields(
-                                    field,
-                                    path + "." + name.toString().replaceAll("^\\d+$", "ID"),
-                                    items,
-                                    features));
+            fields.forEach((name, field) ->
+                    addFields(
+                            field,
+                            path + "." + name.toString().replaceAll("^\\d+$", "ID"),
+                            items,
+                            features));
         } else if (value instanceof List<?> list) {
             if (items) {
                 features.add(path + " is a list");

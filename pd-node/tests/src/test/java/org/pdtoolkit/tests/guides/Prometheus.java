@@ -64,15 +64,14 @@ final class Prometheus implements AutoCloseable {
                                         tls.authority().orElseThrow(),
                                         tls.certificate(),
                                         tls.key()));
-        targets.forEach(
-                (cluster, urls) ->
-                        config.append(
-                                "      - {targets: %s, labels: {cluster: %s}}\n"
-                                        .formatted(
-                                                urls.stream()
-                                                        .map(one -> URI.create(one).getAuthority())
-                                                        .toList(),
-                                                cluster)));
+        targets.forEach((cluster, urls) ->
+                config.append(
+                        "      - {targets: %s, labels: {cluster: %s}}\n"
+                                .formatted(
+                                        urls.stream()
+                                                .map(one -> URI.create(one).getAuthority())
+                                                .toList(),
+                                        cluster)));
         process =
                 new NodeProcess(
                         "prometheus",

@@ -135,12 +135,12 @@ class RealTiupTest {
         new Shell(directory, List.of())
                 .run(
                         """
-                cp "$('%1$s/pd-node/dist/tiup' '%2$s' '%3$s')" package.tar.gz
-                mkdir bin
-                ln -s "$TIUP" bin/tiup
-                ln -s "$ETCDUTL" bin/etcdutl
-                ln -s '%1$s'/scripts/{pdctl,pd-node} bin
-                """
+                        cp "$('%1$s/pd-node/dist/tiup' '%2$s' '%3$s')" package.tar.gz
+                        mkdir bin
+                        ln -s "$TIUP" bin/tiup
+                        ln -s "$ETCDUTL" bin/etcdutl
+                        ln -s '%1$s'/scripts/{pdctl,pd-node} bin
+                        """
                                 .formatted(
                                         GuideHost.ROOT,
                                         Packages.archive(),

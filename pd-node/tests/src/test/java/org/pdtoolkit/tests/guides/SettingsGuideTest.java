@@ -92,9 +92,7 @@ class SettingsGuideTest {
             } else if (line.startsWith("$ ")) {
                 commands.add(new Command(line.substring(2), new ArrayList<>()));
             } else if (!line.isEmpty() && !line.startsWith("#")) {
-                commands.get(commands.size() - 1)
-                        .expected()
-                        .add(line.equals("fails") ? ERROR : line);
+                commands.getLast().expected().add(line.equals("fails") ? ERROR : line);
             }
         }
         files.forEach(host::write);

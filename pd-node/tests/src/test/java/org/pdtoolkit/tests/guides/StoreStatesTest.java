@@ -114,9 +114,8 @@ class StoreStatesTest {
         Pattern.compile("(?m)^(\\d+) .*?\\b(Up|Disconnected|Down|Offline|Tombstone)\\b")
                 .matcher(lab.attempt("store --state Up,Offline,Tombstone -o table").out())
                 .results()
-                .forEach(
-                        found ->
-                                table.put(found.group(1), found.group(2).toLowerCase(Locale.ROOT)));
+                .forEach(found ->
+                        table.put(found.group(1), found.group(2).toLowerCase(Locale.ROOT)));
         return List.of(api, metrics, table);
     }
 }

@@ -95,10 +95,10 @@ class TestScriptTest {
     void aNamedTestRunsInThePartThatCanRunIt() {
         shell.run(
                 """
-        mkdir -p pdctl/src/test/java/a pd-node/tests/src/test/java/b/guides
-        touch pdctl/src/test/java/a/TlsTest.java
-        touch pd-node/tests/src/test/java/b/guides/TlsGuideTest.java
-        """);
+                mkdir -p pdctl/src/test/java/a pd-node/tests/src/test/java/b/guides
+                touch pdctl/src/test/java/a/TlsTest.java
+                touch pd-node/tests/src/test/java/b/guides/TlsGuideTest.java
+                """);
         run("scripts/test TlsTest#typo", 1, "FAILED: no test ran");
         inPart("modules", "echo 'Tests run: 1'");
         assertEquals("build modules", run("scripts/test TlsTest#one", 0, "PASSED"));

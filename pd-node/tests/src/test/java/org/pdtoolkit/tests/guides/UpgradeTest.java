@@ -76,14 +76,14 @@ class UpgradeTest {
                 "key-path = \"/etc/pd-node/tls/NAME-key.pem\"");
         host.run(
                 """
-        printf 'pd-node@pd%s\\n' 1 2 3 | xargs -P 3 -n 1 systemctl start
-        CA_PATH=/etc/pd-node/tls/ca.pem
-        CERT_PATH=/etc/pd-node/tls/admin.pem
-        KEY_PATH=/etc/pd-node/tls/admin-key.pem
-        PD_ADDR=https://10.0.1.11:2379,https://10.0.1.12:2379,https://10.0.1.13:2379
-        pdctl wait ready --members 3 --caught-up
-        pdctl tso now
-        """);
+                printf 'pd-node@pd%s\\n' 1 2 3 | xargs -P 3 -n 1 systemctl start
+                CA_PATH=/etc/pd-node/tls/ca.pem
+                CERT_PATH=/etc/pd-node/tls/admin.pem
+                KEY_PATH=/etc/pd-node/tls/admin-key.pem
+                PD_ADDR=https://10.0.1.11:2379,https://10.0.1.12:2379,https://10.0.1.13:2379
+                pdctl wait ready --members 3 --caught-up
+                pdctl tso now
+                """);
     }
 
     private static void assertFails(GuideHost host, String flags, int exitCode, String message) {

@@ -164,13 +164,12 @@ class AuditProcessTest {
         assertTrue(
                 ((List<?>) record.get("changes"))
                         .stream()
-                                .map(
-                                        one ->
-                                                at(one, "field")
-                                                        + " "
-                                                        + at(one, "before")
-                                                        + " "
-                                                        + at(one, "after"))
+                                .map(one ->
+                                        at(one, "field")
+                                                + " "
+                                                + at(one, "before")
+                                                + " "
+                                                + at(one, "after"))
                                 .anyMatch(change::equals),
                 record.toString());
     }
@@ -209,15 +208,14 @@ class AuditProcessTest {
         String type = value == null ? "null" : value instanceof String ? "string" : "boolean";
         if (value instanceof Map<?, ?> fields) {
             type = "object";
-            fields.forEach(
-                    (name, field) -> {
-                        Object own = at(schema, "properties", name);
-                        assertFits(
-                                api,
-                                own == null ? at(schema, "additionalProperties") : own,
-                                field,
-                                place + "." + name);
-                    });
+            fields.forEach((name, field) -> {
+                Object own = at(schema, "properties", name);
+                assertFits(
+                        api,
+                        own == null ? at(schema, "additionalProperties") : own,
+                        field,
+                        place + "." + name);
+            });
         } else if (value instanceof List<?> items) {
             type = "array";
             items.forEach(item -> assertFits(api, at(schema, "items"), item, place));

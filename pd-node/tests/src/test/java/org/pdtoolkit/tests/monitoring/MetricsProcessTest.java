@@ -259,18 +259,14 @@ class MetricsProcessTest {
         List<String> queries = new ArrayList<>(MonitoringFiles.dashboardQueries());
         MonitoringFiles.alerts().forEach(alert -> queries.add(alert.get("expr").asText()));
         Set<String> unmatched = new TreeSet<>();
-        queries.forEach(
-                query ->
-                        SELECTOR.matcher(query)
-                                .results()
-                                .forEach(found -> unmatched.add(found.group())));
+        queries.forEach(query ->
+                SELECTOR.matcher(query).results().forEach(found -> unmatched.add(found.group())));
         String page = Files.readString(Path.of("../docs/METRICS.md"));
         ABSENT.forEach(name -> assertTrue(page.contains("`" + name + "`"), name));
         // Prometheus itself adds "up" and "ALERTS".
-        unmatched.removeIf(
-                selector ->
-                        selector.matches("(up|ALERTS)\\{.*")
-                                || ABSENT.contains(selector.substring(0, selector.indexOf('{'))));
+        unmatched.removeIf(selector ->
+                selector.matches("(up|ALERTS)\\{.*")
+                        || ABSENT.contains(selector.substring(0, selector.indexOf('{'))));
         Await.value(
                 "a series for each selector",
                 Duration.ofMillis(200),

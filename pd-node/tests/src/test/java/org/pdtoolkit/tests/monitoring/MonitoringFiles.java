@@ -31,11 +31,10 @@ final class MonitoringFiles {
                         .readTree(FOLDER.resolve("dashboard.json").toFile())
                         .findValuesAsText("expr")
                         .stream()
-                        .map(
-                                query ->
-                                        query.replace("$__rate_interval", "1m")
-                                                .replace("$job", "pd")
-                                                .replace("$cluster", "main"))
+                        .map(query ->
+                                query.replace("$__rate_interval", "1m")
+                                        .replace("$job", "pd")
+                                        .replace("$cluster", "main"))
                         .toList();
     }
 

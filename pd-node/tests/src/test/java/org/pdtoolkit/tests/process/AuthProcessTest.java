@@ -118,13 +118,12 @@ class AuthProcessTest {
             assertEquals(DENIED, EtcdSession.refusal(() -> alice.kv().txn(nested)));
             assertEquals(
                     DENIED,
-                    EtcdSession.refusal(
-                            () ->
-                                    alice.kv()
-                                            .compact(
-                                                    CompactionRequest.newBuilder()
-                                                            .setRevision(1)
-                                                            .build())));
+                    EtcdSession.refusal(() ->
+                            alice.kv()
+                                    .compact(
+                                            CompactionRequest.newBuilder()
+                                                    .setRevision(1)
+                                                    .build())));
             assertEquals(
                     DENIED, EtcdSession.refusal(() -> alice.auth().userDelete(userDelete("root"))));
             alice.maintenance().status(StatusRequest.getDefaultInstance());
@@ -132,11 +131,8 @@ class AuthProcessTest {
             assertEquals(NOBODY, EtcdSession.refusal(() -> anonymous.kv().range(range("a", ""))));
             assertEquals(
                     NOBODY,
-                    EtcdSession.refusal(
-                            () ->
-                                    anonymous
-                                            .maintenance()
-                                            .status(StatusRequest.getDefaultInstance())));
+                    EtcdSession.refusal(() ->
+                            anonymous.maintenance().status(StatusRequest.getDefaultInstance())));
         }
     }
 
@@ -162,21 +158,19 @@ class AuthProcessTest {
                         new String[][] {{"b", "a"}, {"b", "b"}, {"", ""}, {"", "x"}, {"", "\0"}}) {
                     assertEquals(
                             BAD_MANAGEMENT,
-                            EtcdSession.refusal(
-                                    () ->
-                                            session.auth()
-                                                    .roleGrantPermission(
-                                                            permission("r", wrong[0], wrong[1]))));
+                            EtcdSession.refusal(() ->
+                                    session.auth()
+                                            .roleGrantPermission(
+                                                    permission("r", wrong[0], wrong[1]))));
                 }
                 assertEquals(
                         "INVALID_ARGUMENT etcdserver: permission not given",
-                        EtcdSession.refusal(
-                                () ->
-                                        session.auth()
-                                                .roleGrantPermission(
-                                                        AuthRoleGrantPermissionRequest.newBuilder()
-                                                                .setName("r")
-                                                                .build())));
+                        EtcdSession.refusal(() ->
+                                session.auth()
+                                        .roleGrantPermission(
+                                                AuthRoleGrantPermissionRequest.newBuilder()
+                                                        .setName("r")
+                                                        .build())));
                 enable(url, session);
             }
             for (String token :
@@ -197,10 +191,9 @@ class AuthProcessTest {
                             EtcdSession.refusal(() -> session.kv().range(range("a", "b"))));
                     assertEquals(
                             BAD_TOKEN,
-                            EtcdSession.refusal(
-                                    () ->
-                                            session.maintenance()
-                                                    .status(StatusRequest.getDefaultInstance())));
+                            EtcdSession.refusal(() ->
+                                    session.maintenance()
+                                            .status(StatusRequest.getDefaultInstance())));
                 }
             }
             String output = cluster.nodes().get(0).output();
@@ -218,14 +211,13 @@ class AuthProcessTest {
                     EtcdSession.refusal(() -> session.auth().userAdd(user("w", password))));
             assertEquals(
                     tooLong,
-                    EtcdSession.refusal(
-                            () ->
-                                    session.auth()
-                                            .userChangePassword(
-                                                    AuthUserChangePasswordRequest.newBuilder()
-                                                            .setName("v")
-                                                            .setPassword(password)
-                                                            .build())));
+                    EtcdSession.refusal(() ->
+                            session.auth()
+                                    .userChangePassword(
+                                            AuthUserChangePasswordRequest.newBuilder()
+                                                    .setName("v")
+                                                    .setPassword(password)
+                                                    .build())));
         }
     }
 

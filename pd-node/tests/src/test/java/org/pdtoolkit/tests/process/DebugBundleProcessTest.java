@@ -300,13 +300,12 @@ class DebugBundleProcessTest {
     private void plantInRequests() {
         List<String> before = List.copyOf(secrets.keySet());
         sendAll(SECRET_REQUESTS);
-        secrets.forEach(
-                (name, secret) -> {
-                    if (!before.contains(name) && !MASKED.contains(name)) {
-                        Await.value(name, () -> get("v1/audit"), audit -> audit.contains(secret));
-                        Await.value(name, () -> log("pd1"), log -> log.contains(secret));
-                    }
-                });
+        secrets.forEach((name, secret) -> {
+            if (!before.contains(name) && !MASKED.contains(name)) {
+                Await.value(name, () -> get("v1/audit"), audit -> audit.contains(secret));
+                Await.value(name, () -> log("pd1"), log -> log.contains(secret));
+            }
+        });
         for (String name : MASKED) {
             assertFalse((get("v1/audit") + log("pd1")).contains(secrets.get(name)), name);
         }
@@ -354,9 +353,8 @@ class DebugBundleProcessTest {
         }
         UnpackedBundle stored =
                 new UnpackedBundle(Map.of("", etcd("kv/range", "'key':'AA==','range_end':'AA=='")));
-        secrets.forEach(
-                (name, secret) ->
-                        assertTrue(before.contains(name) || !stored.find(secret).isEmpty(), name));
+        secrets.forEach((name, secret) ->
+                assertTrue(before.contains(name) || !stored.find(secret).isEmpty(), name));
     }
 
     private static <S extends AbstractStub<S>> S bounded(S stub) {

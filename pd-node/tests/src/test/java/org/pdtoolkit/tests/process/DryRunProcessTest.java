@@ -105,8 +105,8 @@ class DryRunProcessTest {
                 Files.writeString(
                         directory.resolve("rule.json"),
                         """
-                {"group_id": "g", "id": "copy", "role": "learner", "count": 1}
-                """);
+                        {"group_id": "g", "id": "copy", "role": "learner", "count": 1}
+                        """);
         List<String> script = new ArrayList<>();
         List<String[]> rows = new ArrayList<>();
         for (String line : table()) {
@@ -135,12 +135,11 @@ class DryRunProcessTest {
 
         assertAll(
                 IntStream.range(0, rows.size())
-                        .mapToObj(
-                                i ->
-                                        () ->
-                                                verify(
-                                                        rows.get(i),
-                                                        List.of(parts).subList(4 * i, 4 * i + 4))));
+                        .mapToObj(i ->
+                                () ->
+                                        verify(
+                                                rows.get(i),
+                                                List.of(parts).subList(4 * i, 4 * i + 4))));
         assertTrue(Pdctl.run(cluster, "--dry-run", "store", "delete", "999999").startsWith("3 "));
 
         // Each line is validated as if the earlier ones had been applied.

@@ -269,8 +269,7 @@ class EtcdSnapshotTest {
                         .setStartRevision(compacted + 1);
         watch.write(WatchRequest.newBuilder().setCreateRequest(create).build());
         List<Event> events = new ArrayList<>();
-        while (events.isEmpty()
-                || events.get(events.size() - 1).getKv().getModRevision() < revision) {
+        while (events.isEmpty() || events.getLast().getKv().getModRevision() < revision) {
             events.addAll(watch.read().getEventsList());
         }
         watch.cancel("done", null);

@@ -113,7 +113,7 @@ class FailedStartTest {
             node.start();
             assertEquals(1, node.await(Await.SECONDS), node.output());
             List<String> lines = node.output().lines().toList();
-            assertTrue(lines.get(lines.size() - 1).contains(cause), node.output());
+            assertTrue(lines.getLast().contains(cause), node.output());
         }
     }
 

@@ -162,12 +162,11 @@ final class FailoverClients implements AutoCloseable {
             case GATEWAY ->
                     assertTrue(
                             urls.stream()
-                                    .anyMatch(
-                                            url ->
-                                                    serves(
-                                                            "POST",
-                                                            url + "/v3/kv/put",
-                                                            "{\"key\":\"Zw==\"}")));
+                                    .anyMatch(url ->
+                                            serves(
+                                                    "POST",
+                                                    url + "/v3/kv/put",
+                                                    "{\"key\":\"Zw==\"}")));
             case WATCHES -> watch(urls);
             case LEASES -> renewLease(connected(urls));
             case HTTP -> assertTrue(urls.stream().anyMatch(this::listsStores));

@@ -164,14 +164,13 @@ class GeneratedRotationsTest {
             }
             if (isMember
                     && trusted.get(owner).stream()
-                            .noneMatch(
-                                    ca ->
-                                            ca.getCertificate()
-                                                    .getSubjectX500Principal()
-                                                    .equals(
-                                                            onDisk.get(owner)
-                                                                    .getCertificate()
-                                                                    .getIssuerX500Principal()))) {
+                            .noneMatch(ca ->
+                                    ca.getCertificate()
+                                            .getSubjectX500Principal()
+                                            .equals(
+                                                    onDisk.get(owner)
+                                                            .getCertificate()
+                                                            .getIssuerX500Principal()))) {
                 facts.addAll(List.of(owner + " must stay", "doctor warns"));
             }
         }

@@ -230,11 +230,10 @@ class HealthVerdictsTest {
                         lines.get(i + 1).split("\\|", -1)[column].strip().replaceFirst(" ", " .*")
                                 + ".*";
                 String output = run(command);
-                checks.add(
-                        () ->
-                                assertTrue(
-                                        output.matches(pattern),
-                                        command + ": expected " + pattern + ", got " + output));
+                checks.add(() ->
+                        assertTrue(
+                                output.matches(pattern),
+                                command + ": expected " + pattern + ", got " + output));
             }
         }
         assertAll(checks);

@@ -19,14 +19,14 @@ public final class HeldRegions implements AutoCloseable {
      */
     private static final String SCRIPT =
             """
-        import fcntl, signal, sys
-        signal.signal(signal.SIGIO, signal.SIG_IGN)
-        held = [open(name, "r+b") for name in sys.argv[1:]]
-        for file in held:
-            fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_WRLCK)
-        print(flush=True)
-        sys.stdin.read()
-        """;
+            import fcntl, signal, sys
+            signal.signal(signal.SIGIO, signal.SIG_IGN)
+            held = [open(name, "r+b") for name in sys.argv[1:]]
+            for file in held:
+                fcntl.fcntl(file, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+            print(flush=True)
+            sys.stdin.read()
+            """;
 
     private final Process holder;
 

@@ -97,13 +97,11 @@ class IncidentHistoryTest {
         step(() -> stopped.clear(), "store 5 is Up again");
 
         String timeline = pdctl("events", "--since", "1h");
-        steps.forEach(
-                (text, bounds) -> {
-                    Instant time = time(timeline, text);
-                    assertTrue(
-                            time.isAfter(bounds.get(0).minus(PRECISION)), text + "\n" + timeline);
-                    assertTrue(!time.isAfter(bounds.get(1)), text + "\n" + timeline);
-                });
+        steps.forEach((text, bounds) -> {
+            Instant time = time(timeline, text);
+            assertTrue(time.isAfter(bounds.get(0).minus(PRECISION)), text + "\n" + timeline);
+            assertTrue(!time.isAfter(bounds.get(1)), text + "\n" + timeline);
+        });
         line(timeline, "member " + leader + " started");
         assertTrue(!timeline.contains("no longer evicted"), timeline);
         assertDuration(timeline, "store 5 is Up again", lastHeartbeat);

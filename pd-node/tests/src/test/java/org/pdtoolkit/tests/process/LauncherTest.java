@@ -74,31 +74,6 @@ class LauncherTest {
         assertTrue(launch(2, "PD_NODE_HEAP=4 $0 -V").contains("invalid PD_NODE_HEAP '4'"));
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "max, max, max, ''",
-        "4096, max, max, 4096",
-        "max, 2048, 4096, 2048",
-        "max, max, 1048576, ''"
-    })
-    void theLowestLimitOfACgroupAndItsParentsCountsIfTheMachineHasMore(
-            String root, String parent, String own, String limit)
-            throws IOException, InterruptedException {
-        Path group = Files.createDirectories(etc.resolve("sys/fs/cgroup/system.slice/pd.service"));
-        Files.writeString(group.resolve("memory.max"), own + "\n");
-        Files.writeString(group.resolveSibling("memory.max"), parent + "\n");
-        Files.writeString(etc.resolve("sys/fs/cgroup/memory.max"), root + "\n");
-        Files.createDirectories(etc.resolve("proc/self"));
-        Files.writeString(etc.resolve("proc/self/cgroup"), "0::/system.slice/pd.service\n");
-        Files.writeString(etc.resolve("proc/meminfo"), "MemTotal:   8 kB\n");
-
-        assertEquals(
-                limit,
-                launch(
-                        0,
-                        "set -eu; . ${0%/*}/lib.sh; find_memory_limit .; printf %s $memory_limit"));
-    }
-
     /** Runs a Bash command in which $0 is the launcher, and returns its output. */
     private String launch(int exitCode, String command) throws IOException, InterruptedException {
         String launcher = Path.of("../../scripts/pd-node").toAbsolutePath().toString();

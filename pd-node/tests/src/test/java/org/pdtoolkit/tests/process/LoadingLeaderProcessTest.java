@@ -235,14 +235,13 @@ class LoadingLeaderProcessTest {
                                     .isPresent());
             List<CompletableFuture<Pdctl.Output>> commands =
                     Stream.of("doctor", "explain leader", "recover")
-                            .map(
-                                    line ->
-                                            CompletableFuture.supplyAsync(
-                                                    () ->
-                                                            Pdctl.inProcess(
-                                                                    Map.of("PD_ADDR", url),
-                                                                    line + " -o json"),
-                                                    task -> new Thread(task).start()))
+                            .map(line ->
+                                    CompletableFuture.supplyAsync(
+                                            () ->
+                                                    Pdctl.inProcess(
+                                                            Map.of("PD_ADDR", url),
+                                                            line + " -o json"),
+                                            task -> new Thread(task).start()))
                             .toList();
             fillHeartbeatStream(pd);
             assertServesRecords(pd);
@@ -275,11 +274,10 @@ class LoadingLeaderProcessTest {
     private static void assertServesWithoutRegions(Channel channel) throws Exception {
         assertEquals(
                 "OK",
-                EtcdSession.refusal(
-                        () ->
-                                ResourceManagerGrpc.newBlockingStub(channel)
-                                        .listResourceGroups(
-                                                ListResourceGroupsRequest.getDefaultInstance())));
+                EtcdSession.refusal(() ->
+                        ResourceManagerGrpc.newBlockingStub(channel)
+                                .listResourceGroups(
+                                        ListResourceGroupsRequest.getDefaultInstance())));
         GetRequest settings =
                 TextFormat.parse("key: 'resource_group/controller'", GetRequest.class);
         assertFalse(MetaStorageGrpc.newBlockingStub(channel).get(settings).getHeader().hasError());
@@ -294,10 +292,9 @@ class LoadingLeaderProcessTest {
                         TokenBucketsRequest.class));
         assertEquals(1, tokens.read().getResponsesCount());
         assertTrue(
-                EtcdSession.refusal(
-                                () ->
-                                        PDGrpc.newBlockingStub(channel)
-                                                .getRegion(GetRegionRequest.getDefaultInstance()))
+                EtcdSession.refusal(() ->
+                                PDGrpc.newBlockingStub(channel)
+                                        .getRegion(GetRegionRequest.getDefaultInstance()))
                         .startsWith("UNAVAILABLE"));
     }
 }

@@ -127,35 +127,30 @@ class MemberStatesProcessTest {
         // A contested member is not one of this cluster's; AdministratorSlipsTest has that state.
         return Stream.of(MemberState.values())
                 .filter(state -> state != MemberState.CONTESTED)
-                .map(
-                        state ->
-                                DynamicTest.dynamicTest(
-                                        state.label(),
-                                        () ->
-                                                check(
-                                                        state,
-                                                        kind ->
-                                                                kind == Kind.LOCAL_TIMESTAMPS
-                                                                        ? localLimit
-                                                                        : limit)));
+                .map(state ->
+                        DynamicTest.dynamicTest(
+                                state.label(),
+                                () ->
+                                        check(
+                                                state,
+                                                kind ->
+                                                        kind == Kind.LOCAL_TIMESTAMPS
+                                                                ? localLimit
+                                                                : limit)));
     }
 
     private void check(MemberState state, Function<Kind, Duration> limit) throws IOException {
         awaitServing();
         Map<Kind, Loss> losses = report(state.label(), lossIn(state, moveAllocatorTo(leader())));
         losses.entrySet()
-                .removeIf(
-                        loss ->
-                                loss.getValue().duration().compareTo(limit.apply(loss.getKey()))
-                                        <= 0);
+                .removeIf(loss ->
+                        loss.getValue().duration().compareTo(limit.apply(loss.getKey())) <= 0);
         assertEquals(Map.of(), losses, "losses above " + limit.apply(Kind.TIMESTAMPS));
     }
 
     private static Map<Kind, Loss> report(String state, Map<Kind, Loss> losses) {
-        losses.forEach(
-                (kind, loss) ->
-                        System.out.printf(
-                                "%s: %s lost %d ms%n", state, kind, loss.duration().toMillis()));
+        losses.forEach((kind, loss) ->
+                System.out.printf("%s: %s lost %d ms%n", state, kind, loss.duration().toMillis()));
         return losses;
     }
 

@@ -242,12 +242,11 @@ class MembershipProcessTest {
     /** Returns the name of the PD leader, as reported by that member itself. */
     private Optional<String> leader() {
         return ports.keySet().stream()
-                .filter(
-                        name ->
-                                endpoints
-                                        .members(clientUrl(name))
-                                        .filter(m -> m.getLeader().getName().equals(name))
-                                        .isPresent())
+                .filter(name ->
+                        endpoints
+                                .members(clientUrl(name))
+                                .filter(m -> m.getLeader().getName().equals(name))
+                                .isPresent())
                 .findFirst();
     }
 

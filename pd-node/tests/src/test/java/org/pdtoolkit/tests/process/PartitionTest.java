@@ -104,11 +104,10 @@ class PartitionTest {
         }
 
         public static void main(String[] arguments) throws InterruptedException {
-            Thread.setDefaultUncaughtExceptionHandler(
-                    (thread, failure) -> {
-                        failure.printStackTrace();
-                        System.exit(1);
-                    });
+            Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+                failure.printStackTrace();
+                System.exit(1);
+            });
             Scenario scenario =
                     new Scenario(new TestHosts(arguments[0], Integer.parseInt(arguments[1]) + 1));
             Runtime.getRuntime()

@@ -155,14 +155,13 @@ class PdServerSnapshotTest {
         Map<String, Object> found = state();
         assertAll(
                 expected.keySet().stream()
-                        .map(
-                                name ->
-                                        () ->
-                                                assertKept(
-                                                        name,
-                                                        expected.get(name),
-                                                        found.get(name),
-                                                        onPdServer)));
+                        .map(name ->
+                                () ->
+                                        assertKept(
+                                                name,
+                                                expected.get(name),
+                                                found.get(name),
+                                                onPdServer)));
         String refusal = send("POST", "v1/config", LIMIT).body();
         assertTrue(refusal.contains("need to clean up TTL first"), refusal);
     }

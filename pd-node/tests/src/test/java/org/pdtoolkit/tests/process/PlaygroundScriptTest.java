@@ -178,7 +178,7 @@ class PlaygroundScriptTest {
             Files.createFile(file);
         }
         script("jdk/bin/java", java);
-        Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"17\"\n");
+        Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
         basePort = Ports.free(4);
         serve(basePort);
         Files.writeString(

@@ -62,7 +62,8 @@ class RepeatedAndRefusedCallsTest {
                 200 {"id":0,"start_key":"","end_key":"","leader":{"role_name":""},"cpu_usage":0,\
                 "written_bytes":0,"read_bytes":0,"written_keys":0,"read_keys":0,\
                 "approximate_size":0,"approximate_keys":0,"approximate_kv_size":0,\
-                "approximate_columnar_kv_size":0}""",
+                "approximate_columnar_kv_size":0}\
+                """,
                 found);
         assertTrue(send("GET", "region/id/9", "").startsWith("404 "));
         for (String tool : List.of("pdctl", "pd-ctl")) {

@@ -171,16 +171,14 @@ class SnapshotProcessTest {
         AtomicInteger acknowledged = new AtomicInteger();
         AtomicBoolean enough = new AtomicBoolean();
         CompletableFuture<Void> writer =
-                CompletableFuture.runAsync(
-                        () -> {
-                            try (EtcdSession session =
-                                    login(cluster.clientUrls().get(0), "root", "top")) {
-                                for (int i = 0; !enough.get(); i++) {
-                                    session.kv().put(put(key(i), "v" + i));
-                                    acknowledged.incrementAndGet();
-                                }
-                            }
-                        });
+                CompletableFuture.runAsync(() -> {
+                    try (EtcdSession session = login(cluster.clientUrls().get(0), "root", "top")) {
+                        for (int i = 0; !enough.get(); i++) {
+                            session.kv().put(put(key(i), "v" + i));
+                            acknowledged.incrementAndGet();
+                        }
+                    }
+                });
         int before;
         try (EtcdSession session = login(follower(cluster), "root", "top")) {
             Await.until(

@@ -57,10 +57,9 @@ record StoreTruth(StoresState state, int voters, long banned, long leaving) {
     /** Returns whether the region has enough voters on allowed stores, and its TiFlash learners. */
     boolean obeysRules(RegionState region) {
         return region.peers().stream()
-                                .filter(
-                                        peer ->
-                                                peer.getRole() != PeerRole.Learner
-                                                        && peer.getStoreId() != banned)
+                                .filter(peer ->
+                                        peer.getRole() != PeerRole.Learner
+                                                && peer.getStoreId() != banned)
                                 .count()
                         >= voters
                 && tiflash().stream().allMatch(store -> isOn(region, store.id()));

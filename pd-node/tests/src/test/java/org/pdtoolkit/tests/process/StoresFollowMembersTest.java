@@ -115,14 +115,11 @@ class StoresFollowMembersTest {
 
     /** Polls the GC safe point. TiKV reconnects if that fails. */
     private String poll() {
-        return EtcdSession.refusal(
-                () ->
-                        leader.getGCSafePoint(
-                                GetGCSafePointRequest.newBuilder()
-                                        .setHeader(
-                                                RequestHeader.newBuilder()
-                                                        .setClusterId(pd.clusterId()))
-                                        .build()));
+        return EtcdSession.refusal(() ->
+                leader.getGCSafePoint(
+                        GetGCSafePointRequest.newBuilder()
+                                .setHeader(RequestHeader.newBuilder().setClusterId(pd.clusterId()))
+                                .build()));
     }
 
     private BlockingClientCall<TsoRequest, TsoResponse> timestamps(PdEndpoints client)
@@ -153,11 +150,9 @@ class StoresFollowMembersTest {
                                             .memberList(MemberListRequest.getDefaultInstance())
                                             .getMembersList()
                                             .stream()
-                                            .filter(
-                                                    member ->
-                                                            !member.getIsLearner()
-                                                                    && member.getClientURLsCount()
-                                                                            > 0)
+                                            .filter(member ->
+                                                    !member.getIsLearner()
+                                                            && member.getClientURLsCount() > 0)
                                             .count()
                                     == count);
         }

@@ -54,15 +54,14 @@ record UnpackedBundle(Map<String, String> files) {
     List<String> find(String value) {
         List<String> found = new ArrayList<>();
         List<String> forms = encodings(value);
-        files.forEach(
-                (path, content) -> {
-                    String text = path + "\n" + content;
-                    forms.stream()
-                            .mapToInt(text::indexOf)
-                            .filter(at -> at >= 0)
-                            .findFirst()
-                            .ifPresent(at -> found.add(path + ": " + excerpt(text, at)));
-                });
+        files.forEach((path, content) -> {
+            String text = path + "\n" + content;
+            forms.stream()
+                    .mapToInt(text::indexOf)
+                    .filter(at -> at >= 0)
+                    .findFirst()
+                    .ifPresent(at -> found.add(path + ": " + excerpt(text, at)));
+        });
         return found;
     }
 

@@ -67,7 +67,8 @@ final class Fixture {
     private static final String DEFAULT_RULES =
             """
             [{"group_id":"pd","rules":[\
-            {"group_id":"pd","id":"default","role":"voter","count":3}]}]""";
+            {"group_id":"pd","id":"default","role":"voter","count":3}]}]\
+            """;
 
     private final SmallCluster cluster;
     private final String listener;
@@ -118,12 +119,8 @@ final class Fixture {
         if (value instanceof Map<?, ?> fields
                 && !fields.isEmpty()
                 && !path.matches("(.*\\.)?store-(limit|id-ranges)")) {
-            fields.forEach(
-                    (name, inner) ->
-                            leaves(
-                                    path.isEmpty() ? (String) name : path + "." + name,
-                                    inner,
-                                    action));
+            fields.forEach((name, inner) ->
+                    leaves(path.isEmpty() ? (String) name : path + "." + name, inner, action));
         } else {
             action.accept(path, value);
         }
@@ -156,7 +153,8 @@ final class Fixture {
                     """
                     {"name":"%1$s","store_id":%2$d,"store-leader-id":"%2$d","store-id":"%2$d",\
                     "start_key":"a","end_key":"z","range_name":"a","start-key":"a","end-key":"z",\
-                    "engine":"tikv","rule":"leader-scatter","alias":"a"}"""
+                    "engine":"tikv","rule":"leader-scatter","alias":"a"}\
+                    """
                             .formatted(type.text(), firstStore + 4));
         }
         return new Values.World(cluster.header().getClusterId(), listener, firstStore, learner());

@@ -251,11 +251,9 @@ class GeneratedRequestsTest {
         gaps.addAll(taken);
         taken.stream()
                 .filter(gap -> gap.stalledMillis() > STALL_MILLIS_MAX)
-                .forEach(
-                        gap ->
-                                results.found(
-                                        "timestamps stalled before request " + next.get(),
-                                        gap.toString()));
+                .forEach(gap ->
+                        results.found(
+                                "timestamps stalled before request " + next.get(), gap.toString()));
     }
 
     private static String describe(List<TimestampWatch.Gap> gaps) {

@@ -161,17 +161,12 @@ final class HttpGenerator {
     private String object(Map<?, ?> schema, String path, int index, int depth) {
         StringJoiner fields = new StringJoiner(",", "{", "}");
         Map<?, ?> properties = child(schema, "properties");
-        properties.forEach(
-                (name, field) -> {
-                    String inner = path.isEmpty() ? (String) name : path + "." + name;
-                    if (!values.omitted(inner)) {
-                        fields.add(
-                                "\""
-                                        + name
-                                        + "\":"
-                                        + json((Map<?, ?>) field, inner, index, depth + 1));
-                    }
-                });
+        properties.forEach((name, field) -> {
+            String inner = path.isEmpty() ? (String) name : path + "." + name;
+            if (!values.omitted(inner)) {
+                fields.add("\"" + name + "\":" + json((Map<?, ?>) field, inner, index, depth + 1));
+            }
+        });
         if (properties.isEmpty()) {
             Map<?, ?> element =
                     schema.get("additionalProperties") instanceof Map<?, ?> given ? given : STRING;

@@ -107,17 +107,15 @@ final class Results {
      */
     synchronized String table() {
         StringBuilder table = new StringBuilder("    sent accepted with bad no reply target\n");
-        byTarget.forEach(
-                (name, counts) ->
-                        table.append(
-                                "%s %s  %s%n"
-                                        .formatted(
-                                                counts,
-                                                name,
-                                                abbreviated(
-                                                        counts.lastPlausibleError.replaceAll(
-                                                                "\\s+", " "),
-                                                        160))));
+        byTarget.forEach((name, counts) ->
+                table.append(
+                        "%s %s  %s%n"
+                                .formatted(
+                                        counts,
+                                        name,
+                                        abbreviated(
+                                                counts.lastPlausibleError.replaceAll("\\s+", " "),
+                                                160))));
         return table.append(total).append(" total\n").toString();
     }
 

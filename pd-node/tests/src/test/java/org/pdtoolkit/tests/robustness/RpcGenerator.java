@@ -121,11 +121,10 @@ final class RpcGenerator {
         String json =
                 QUOTED_NUMBER
                         .matcher(body)
-                        .replaceAll(
-                                found ->
-                                        values.oneIn(4) && values.bad("number")
-                                                ? values.badNumber()
-                                                : Matcher.quoteReplacement(found.group()));
+                        .replaceAll(found ->
+                                values.oneIn(4) && values.bad("number")
+                                        ? values.badNumber()
+                                        : Matcher.quoteReplacement(found.group()));
         return HttpGenerator.http("POST", route.path(), json);
     }
 

@@ -11,17 +11,20 @@ final class TidbRequests {
             {"group_id":"TiDB_DDL_%1$d","id":"partition_rule_%1$d_%2$s","index":80,%3$s,\
             "role":"%2$s","is_witness":false,"count":%4$d,"location_labels":["zone","rack","host"],\
             "label_constraints":[{"key":"zone","op":"in","values":["z0","z1"]},\
-            {"key":"engine","op":"notIn","values":["tiflash"]}]}""";
+            {"key":"engine","op":"notIn","values":["tiflash"]}]}\
+            """;
 
     private static final String BUNDLE =
             """
-            {"group_id":"TiDB_DDL_%d","group_index":80,"group_override":true,"rules":[%s,%s]}""";
+            {"group_id":"TiDB_DDL_%d","group_index":80,"group_override":true,"rules":[%s,%s]}\
+            """;
 
     private static final String LABEL_RULE =
             """
             {"id":"schema/db/t/p%1$d","index":2,"rule_type":"key-range","data":%2$s,"labels":[\
             {"key":"merge_option","value":"deny"},{"key":"db","value":"db"},\
-            {"key":"table","value":"t"},{"key":"partition","value":"p%1$d"}]}""";
+            {"key":"table","value":"t"},{"key":"partition","value":"p%1$d"}]}\
+            """;
 
     private TidbRequests() {}
 

@@ -18,15 +18,12 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaField;
-import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.etcd.jetcd.KV;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -337,25 +334,21 @@ class ArchitectureTest {
     @Test
     void modulesUseWhatTheirRowSays() {
         parseRows(MODULES)
-                .forEach(
-                        (module, used) -> {
-                            String[] allowed =
-                                    Stream.concat(Stream.of(module), used.stream())
-                                            .filter(name -> !name.isEmpty())
-                                            .map(name -> "org.pdtoolkit." + name + "..")
-                                            .toArray(String[]::new);
-                            holds(
-                                    noClasses()
-                                            .that()
-                                            .resideInAPackage("org.pdtoolkit." + module + "..")
-                                            .should()
-                                            .dependOnClassesThat(
-                                                    resideInAPackage("org.pdtoolkit..")
-                                                            .and(
-                                                                    not(
-                                                                            resideInAnyPackage(
-                                                                                    allowed)))));
-                        });
+                .forEach((module, used) -> {
+                    String[] allowed =
+                            Stream.concat(Stream.of(module), used.stream())
+                                    .filter(name -> !name.isEmpty())
+                                    .map(name -> "org.pdtoolkit." + name + "..")
+                                    .toArray(String[]::new);
+                    holds(
+                            noClasses()
+                                    .that()
+                                    .resideInAPackage("org.pdtoolkit." + module + "..")
+                                    .should()
+                                    .dependOnClassesThat(
+                                            resideInAPackage("org.pdtoolkit..")
+                                                    .and(not(resideInAnyPackage(allowed)))));
+                });
     }
 
     @Test
@@ -455,24 +448,6 @@ class ArchitectureTest {
 
     private static boolean isChannelBuilder(JavaClass type) {
         return type.getName().matches("io\\.grpc\\..*ChannelBuilder");
-    }
-
-    /** The compilers of Java 18 and later warn about other fields, which fails the tests there. */
-    @Test
-    void exceptionsHaveOnlySerializableFields() {
-        List<String> fields =
-                CLASSES.that(assignableTo(Throwable.class)).stream()
-                        .flatMap(exception -> exception.getFields().stream())
-                        .filter(field -> !field.getModifiers().contains(JavaModifier.STATIC))
-                        .filter(field -> !field.getModifiers().contains(JavaModifier.TRANSIENT))
-                        .filter(field -> !isSerializable(field.getRawType().getBaseComponentType()))
-                        .map(JavaField::getFullName)
-                        .toList();
-        assertEquals(List.of(), fields);
-    }
-
-    private static boolean isSerializable(JavaClass type) {
-        return type.isPrimitive() || type.isAssignableTo(Serializable.class);
     }
 
     @Test

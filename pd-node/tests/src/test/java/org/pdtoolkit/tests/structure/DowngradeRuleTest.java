@@ -44,10 +44,9 @@ class DowngradeRuleTest {
                 .filter(field -> !field.getType().isPrimitive())
                 .forEach(field -> kinds.add("key:" + field.getName()));
         Arrays.stream(KeyPath.class.getMethods())
-                .filter(
-                        method ->
-                                method.getReturnType() == Bytes.class
-                                        && !Modifier.isStatic(method.getModifiers()))
+                .filter(method ->
+                        method.getReturnType() == Bytes.class
+                                && !Modifier.isStatic(method.getModifiers()))
                 .forEach(method -> kinds.add("key:" + method.getName()));
         Arrays.stream(Command.Kind.values()).forEach(kind -> kinds.add("command:" + kind));
         Arrays.stream(Envelope.Kind.values()).forEach(kind -> kinds.add("entry:" + kind));
@@ -60,14 +59,11 @@ class DowngradeRuleTest {
                     String owner = file.getFileName().toString().replace("java", "");
                     FILE.matcher(source)
                             .results()
-                            .forEach(
-                                    hit ->
-                                            kinds.add(
-                                                    "file:"
-                                                            + owner
-                                                            + hit.group(1)
-                                                                    .replace("\"", "")
-                                                                    .strip()));
+                            .forEach(hit ->
+                                    kinds.add(
+                                            "file:"
+                                                    + owner
+                                                    + hit.group(1).replace("\"", "").strip()));
                     if (source.contains("Space.META")) {
                         META_KEY.matcher(source)
                                 .results()

@@ -50,11 +50,10 @@ final class BankLoad implements AutoCloseable {
     synchronized void start() {
         for (int i = 0; i < ACCOUNTS; i++) {
             int number = i;
-            retry(
-                    () -> {
-                        bank.open(number, OPENING_BALANCE);
-                        return number;
-                    });
+            retry(() -> {
+                bank.open(number, OPENING_BALANCE);
+                return number;
+            });
         }
         lastCommitNanos = System.nanoTime();
         for (int i = 0; i < WRITERS; i++) {

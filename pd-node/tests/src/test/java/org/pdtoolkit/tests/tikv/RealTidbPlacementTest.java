@@ -221,10 +221,9 @@ class RealTidbPlacementTest {
     /** Returns the store of each peer of the table that says that it leads. */
     private List<Long> leaders() {
         return regions.stream()
-                .flatMap(
-                        region ->
-                                stores.keySet().stream()
-                                        .filter(store -> state(store, region).equals("Leader")))
+                .flatMap(region ->
+                        stores.keySet().stream()
+                                .filter(store -> state(store, region).equals("Leader")))
                 .toList();
     }
 

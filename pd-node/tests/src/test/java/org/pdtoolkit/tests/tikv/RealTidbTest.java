@@ -190,15 +190,12 @@ class RealTidbTest {
                                                         "shop.orders",
                                                         "SHOP.Visits",
                                                         "'`我的 库`.`订单 2026`'")
-                                                .map(
-                                                        name ->
-                                                                pdctl(
-                                                                                "table " + name
-                                                                                        + " -o raw"
-                                                                                        + " --jq '"
-                                                                                        + fields
-                                                                                        + "'")
-                                                                        .strip())
+                                                .map(name ->
+                                                        pdctl(
+                                                                        "table " + name + " -o raw"
+                                                                                + " --jq '" + fields
+                                                                                + "'")
+                                                                .strip())
                                                 .toList()),
                         lists -> lists.stream().distinct().count() == 1);
         assertEquals(4, both.get(0).size());

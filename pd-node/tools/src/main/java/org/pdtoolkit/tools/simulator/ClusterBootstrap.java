@@ -71,12 +71,11 @@ final class ClusterBootstrap {
      */
     void populate(SimCluster world) {
         boolean bootstrapped =
-                pd.callWithRetry(
-                                calls ->
-                                        calls.isBootstrapped(
-                                                IsBootstrappedRequest.newBuilder()
-                                                        .setHeader(pd.header())
-                                                        .build()))
+                pd.callWithRetry(calls ->
+                                calls.isBootstrapped(
+                                        IsBootstrappedRequest.newBuilder()
+                                                .setHeader(pd.header())
+                                                .build()))
                         .getBootstrapped();
         if (bootstrapped) {
             rejoin(world);
@@ -106,13 +105,12 @@ final class ClusterBootstrap {
         return consecutiveIds(
                 count,
                 wanted ->
-                        pd.callWithRetry(
-                                calls ->
-                                        calls.allocID(
-                                                AllocIDRequest.newBuilder()
-                                                        .setHeader(pd.header())
-                                                        .setCount(wanted)
-                                                        .build())));
+                        pd.callWithRetry(calls ->
+                                calls.allocID(
+                                        AllocIDRequest.newBuilder()
+                                                .setHeader(pd.header())
+                                                .setCount(wanted)
+                                                .build())));
     }
 
     /**
@@ -206,18 +204,17 @@ final class ClusterBootstrap {
         // Both requests have the same start time, or PD would see a restart.
         Store store = meta(firstStore, 1, false);
         BootstrapResponse answer =
-                pd.callWithRetry(
-                        calls ->
-                                calls.bootstrap(
-                                        BootstrapRequest.newBuilder()
-                                                .setHeader(pd.header())
-                                                .setStore(store)
-                                                .setRegion(
-                                                        Region.newBuilder()
-                                                                .setId(first.getId())
-                                                                .setRegionEpoch(epoch(1, 1))
-                                                                .addPeers(on(firstStore, first)))
-                                                .build()));
+                pd.callWithRetry(calls ->
+                        calls.bootstrap(
+                                BootstrapRequest.newBuilder()
+                                        .setHeader(pd.header())
+                                        .setStore(store)
+                                        .setRegion(
+                                                Region.newBuilder()
+                                                        .setId(first.getId())
+                                                        .setRegionEpoch(epoch(1, 1))
+                                                        .addPeers(on(firstStore, first)))
+                                        .build()));
         if (answer.getHeader().hasError() && !isBootstrappedBy(firstStore)) {
             throw new StoresException(
                     "PD rejected the bootstrap request: " + answer.getHeader().getError());
@@ -283,13 +280,12 @@ final class ClusterBootstrap {
     }
 
     private List<Store> stores() {
-        return pd.callWithRetry(
-                        calls ->
-                                calls.getAllStores(
-                                        GetAllStoresRequest.newBuilder()
-                                                .setHeader(pd.header())
-                                                .setExcludeTombstoneStores(true)
-                                                .build()))
+        return pd.callWithRetry(calls ->
+                        calls.getAllStores(
+                                GetAllStoresRequest.newBuilder()
+                                        .setHeader(pd.header())
+                                        .setExcludeTombstoneStores(true)
+                                        .build()))
                 .getStoresList();
     }
 
@@ -322,14 +318,13 @@ final class ClusterBootstrap {
         do {
             ByteString from = start;
             ScanRegionsResponse found =
-                    pd.callWithRetry(
-                            calls ->
-                                    calls.scanRegions(
-                                            ScanRegionsRequest.newBuilder()
-                                                    .setHeader(pd.header())
-                                                    .setStartKey(from)
-                                                    .setLimit(SCAN)
-                                                    .build()));
+                    pd.callWithRetry(calls ->
+                            calls.scanRegions(
+                                    ScanRegionsRequest.newBuilder()
+                                            .setHeader(pd.header())
+                                            .setStartKey(from)
+                                            .setLimit(SCAN)
+                                            .build()));
             if (found.getRegionsCount() == 0) {
                 return;
             }

@@ -235,12 +235,11 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
 
         @Override
         public void onNext(RegionHeartbeatResponse order) {
-            owner.execute(
-                    () -> {
-                        if (opened == connection) {
-                            world.execute(order, millis());
-                        }
-                    });
+            owner.execute(() -> {
+                if (opened == connection) {
+                    world.execute(order, millis());
+                }
+            });
         }
 
         @Override
@@ -254,12 +253,11 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
         }
 
         private void ended() {
-            owner.execute(
-                    () -> {
-                        if (opened == connection && streams.containsValue(requests)) {
-                            ended.add(requests);
-                        }
-                    });
+            owner.execute(() -> {
+                if (opened == connection && streams.containsValue(requests)) {
+                    ended.add(requests);
+                }
+            });
         }
     }
 
@@ -299,11 +297,10 @@ final class PdSession implements SimCluster.Pd, AutoCloseable {
             return;
         }
         Map<SimStore, StoreStats> running = world.heartbeats.stores(millis(), unixSeconds());
-        running.forEach(
-                (store, stats) -> {
-                    send(store, StoreHeartbeatRequest.newBuilder().setStats(stats));
-                    pollSafePoint(store);
-                });
+        running.forEach((store, stats) -> {
+            send(store, StoreHeartbeatRequest.newBuilder().setStats(stats));
+            pollSafePoint(store);
+        });
     }
 
     /**

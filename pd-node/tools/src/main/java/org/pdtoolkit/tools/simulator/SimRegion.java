@@ -189,11 +189,8 @@ final class SimRegion {
     }
 
     void role(long peerId, PeerRole role) {
-        peers.replaceAll(
-                peer ->
-                        peer.getId() == peerId
-                                ? Peer.newBuilder(peer).setRole(role).build()
-                                : peer);
+        peers.replaceAll(peer ->
+                peer.getId() == peerId ? Peer.newBuilder(peer).setRole(role).build() : peer);
         entries++;
     }
 

@@ -183,9 +183,8 @@ final class SimStore {
                         .setAddress(ADDRESS + number + ":20160")
                         .setVersion(VERSION)
                         .setStartTimestamp(System.currentTimeMillis() / 1_000);
-        labels.forEach(
-                (key, value) ->
-                        store.addLabels(StoreLabel.newBuilder().setKey(key).setValue(value)));
+        labels.forEach((key, value) ->
+                store.addLabels(StoreLabel.newBuilder().setKey(key).setValue(value)));
         return store.build();
     }
 }

@@ -200,16 +200,14 @@ public final class StoreSimulator implements AutoCloseable {
 
     /** Returns every region with its leader, in key order. */
     public List<Region> regions() {
-        return call(
-                () ->
-                        cluster.regions().stream()
-                                .map(
-                                        region ->
-                                                Region.newBuilder()
-                                                        .setRegion(region.meta())
-                                                        .setLeader(region.leader())
-                                                        .build())
-                                .toList());
+        return call(() ->
+                cluster.regions().stream()
+                        .map(region ->
+                                Region.newBuilder()
+                                        .setRegion(region.meta())
+                                        .setLeader(region.leader())
+                                        .build())
+                        .toList());
     }
 
     public StoresState state() {
@@ -218,33 +216,28 @@ public final class StoreSimulator implements AutoCloseable {
 
     /** Makes a following voter of the region stop responding for good, while its store runs on. */
     public void stallPeer(long regionId) {
-        call(
-                () -> {
-                    SimRegion region = cluster.region(regionId);
-                    Peer follower =
-                            region.peers().stream()
-                                    .filter(
-                                            peer ->
-                                                    SimRegion.votes(peer)
-                                                            && !peer.equals(region.leader()))
-                                    .findFirst()
-                                    .orElseThrow();
-                    region.stalledPeerId = follower.getId();
-                    region.stalledAt = PdSession.millis();
-                    return null;
-                });
+        call(() -> {
+            SimRegion region = cluster.region(regionId);
+            Peer follower =
+                    region.peers().stream()
+                            .filter(peer -> SimRegion.votes(peer) && !peer.equals(region.leader()))
+                            .findFirst()
+                            .orElseThrow();
+            region.stalledPeerId = follower.getId();
+            region.stalledAt = PdSession.millis();
+            return null;
+        });
     }
 
     public Counts counts() {
         SimulationStats stats = cluster.stats;
-        return call(
-                () ->
-                        new Counts(
-                                cluster.regions().size(),
-                                stats.splits,
-                                stats.merges,
-                                stats.peersAdded,
-                                stats.leadersMoved));
+        return call(() ->
+                new Counts(
+                        cluster.regions().size(),
+                        stats.splits,
+                        stats.merges,
+                        stats.peersAdded,
+                        stats.leadersMoved));
     }
 
     /** Runs a query on the simulator thread. Throws the simulator's failure if it has stopped. */

@@ -217,11 +217,10 @@ public final class StoresCommand implements Runnable {
     public static int run(String[] args, PrintStream out, PrintStream err) {
         CommandLine line = new CommandLine(new StoresCommand(out));
         line.setErr(new PrintWriter(err, true));
-        line.setExecutionExceptionHandler(
-                (failure, command, parsed) -> {
-                    err.println("pd-node stores: " + message(failure));
-                    return EXIT_FAILED;
-                });
+        line.setExecutionExceptionHandler((failure, command, parsed) -> {
+            err.println("pd-node stores: " + message(failure));
+            return EXIT_FAILED;
+        });
         return line.execute(args);
     }
 

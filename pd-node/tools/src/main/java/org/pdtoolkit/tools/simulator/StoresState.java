@@ -19,14 +19,13 @@ public record StoresState(List<StoreState> stores, List<RegionState> regions, lo
     static StoresState of(SimCluster cluster, long now) {
         return new StoresState(
                 cluster.stores().stream()
-                        .map(
-                                store ->
-                                        new StoreState(
-                                                store.id,
-                                                store.number,
-                                                store.tiflash,
-                                                store.alive(),
-                                                store.takesQueries(now)))
+                        .map(store ->
+                                new StoreState(
+                                        store.id,
+                                        store.number,
+                                        store.tiflash,
+                                        store.alive(),
+                                        store.takesQueries(now)))
                         .toList(),
                 cluster.regions().stream().map(region -> of(cluster, region)).toList(),
                 cluster.stats.quorumLosses);

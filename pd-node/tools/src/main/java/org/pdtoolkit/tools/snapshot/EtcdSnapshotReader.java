@@ -31,32 +31,29 @@ final class EtcdSnapshotReader {
 
     /** Streams the data to the sink. Only leases, users and roles are held in memory. */
     void read(KvSink sink) throws IOException {
-        withDatabase(
-                database -> {
-                    StoredMeta meta = EtcdMetaDecoder.decode(database);
-                    EtcdHistoryDecoder history =
-                            new EtcdHistoryDecoder(meta.compactRevision(), sink);
-                    database.scan(EtcdSchema.KEY, history);
-                    history.finish();
-                    sink.end(meta);
-                });
+        withDatabase(database -> {
+            StoredMeta meta = EtcdMetaDecoder.decode(database);
+            EtcdHistoryDecoder history = new EtcdHistoryDecoder(meta.compactRevision(), sink);
+            database.scan(EtcdSchema.KEY, history);
+            history.finish();
+            sink.end(meta);
+        });
     }
 
     /** Returns the hash that {@code etcdutl snapshot status} shows. */
     int hash() throws IOException {
         CRC32C crc = new CRC32C();
-        withDatabase(
-                database -> {
-                    for (Bytes bucket : database.buckets()) {
-                        crc.update(bucket.asByteBuffer());
-                        database.scan(
-                                bucket,
-                                (key, value) -> {
-                                    crc.update(key.asByteBuffer());
-                                    crc.update(value.asByteBuffer());
-                                });
-                    }
-                });
+        withDatabase(database -> {
+            for (Bytes bucket : database.buckets()) {
+                crc.update(bucket.asByteBuffer());
+                database.scan(
+                        bucket,
+                        (key, value) -> {
+                            crc.update(key.asByteBuffer());
+                            crc.update(value.asByteBuffer());
+                        });
+            }
+        });
         return (int) crc.getValue();
     }
 

@@ -58,12 +58,9 @@ record FromPdServer(Map<Long, Long> newIds, Consumer<String> warnings)
                 .max(Comparator.comparingLong(KeyValue::modRevision))
                 .flatMap(record -> PdRelease.parse(record.value().toUtf8()))
                 .filter(PdRelease::isSupported)
-                .ifPresent(
-                        release ->
-                                records.put(
-                                        keys.of(KeyPath.MOVED_FROM),
-                                        Bytes.utf8(release.toString()),
-                                        0));
+                .ifPresent(release ->
+                        records.put(
+                                keys.of(KeyPath.MOVED_FROM), Bytes.utf8(release.toString()), 0));
     }
 
     /** A snapshot has no remaining TTLs, so each setting gets its full TTL, as in pd-server. */
@@ -89,12 +86,11 @@ record FromPdServer(Map<Long, Long> newIds, Consumer<String> warnings)
     private void movePriorities(PdRecords records, KeyPath keys) {
         // Delete first: a new id can be the old id of another member.
         newIds.keySet().forEach(old -> records.delete(keys.leaderPriority(old)));
-        newIds.forEach(
-                (old, id) -> {
-                    Bytes priority = records.value(keys.leaderPriority(old));
-                    if (priority != null) {
-                        records.put(keys.leaderPriority(id), priority, 0);
-                    }
-                });
+        newIds.forEach((old, id) -> {
+            Bytes priority = records.value(keys.leaderPriority(old));
+            if (priority != null) {
+                records.put(keys.leaderPriority(id), priority, 0);
+            }
+        });
     }
 }

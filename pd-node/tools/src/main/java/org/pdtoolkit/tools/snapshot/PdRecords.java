@@ -156,11 +156,10 @@ final class PdRecords {
     /** Returns the pending writes as the changes of one transaction. */
     List<KeyValue> changes(long revision) {
         List<KeyValue> changes = new ArrayList<>();
-        writes.forEach(
-                (key, write) ->
-                        changes.add(
-                                write.map(put -> change(key, put, revision))
-                                        .orElse(EtcdHistoryDecoder.deletion(key, revision))));
+        writes.forEach((key, write) ->
+                changes.add(
+                        write.map(put -> change(key, put, revision))
+                                .orElse(EtcdHistoryDecoder.deletion(key, revision))));
         return changes;
     }
 

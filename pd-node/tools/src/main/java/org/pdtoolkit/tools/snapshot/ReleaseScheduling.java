@@ -27,17 +27,15 @@ record ReleaseScheduling(PdRecords records, KeyPath keys) {
 
     /** Translates the schedulers' records for pd-node, and returns the new configuration. */
     ConfigDocument fromRelease(ConfigDocument config) {
-        forEachRecord(
-                (name, fields) -> {
-                    if (fields.get("range-name") instanceof String range) {
-                        rename(name, SchedulerType.SCATTER_RANGE.text() + "-" + range);
-                    } else if (name.startsWith("evict-slow-")
-                            && !fields.containsKey("recovery-duration")) {
-                        // Releases without this setting end an eviction as soon as the store
-                        // recovers.
-                        fields.put("recovery-duration", 0L);
-                    }
-                });
+        forEachRecord((name, fields) -> {
+            if (fields.get("range-name") instanceof String range) {
+                rename(name, SchedulerType.SCATTER_RANGE.text() + "-" + range);
+            } else if (name.startsWith("evict-slow-") && !fields.containsKey("recovery-duration")) {
+                // Releases without this setting end an eviction as soon as the store
+                // recovers.
+                fields.put("recovery-duration", 0L);
+            }
+        });
         ConfigDocument renamed = renameSetting(config, OLD_WITNESS_INTERVAL, WITNESS_INTERVAL);
         if (!config.isSet(ScheduleRows.SCHEDULERS_V2)
                 || config.needsCorrection(ScheduleRows.SCHEDULERS_V2)) {

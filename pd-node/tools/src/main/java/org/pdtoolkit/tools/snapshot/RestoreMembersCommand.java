@@ -158,10 +158,8 @@ final class RestoreMembersCommand extends OfflineCommand {
     /** Repeats a member's name before each of its URLs. */
     private String initialCluster() {
         return members.stream()
-                .map(
-                        member ->
-                                member.replace(
-                                        ",", "," + member.substring(0, member.indexOf('=') + 1)))
+                .map(member ->
+                        member.replace(",", "," + member.substring(0, member.indexOf('=') + 1)))
                 .collect(Collectors.joining(","));
     }
 

@@ -178,24 +178,22 @@ final class SnapshotRestoreCommand extends ProgressCommand {
         Progress progress = progress();
         try (NewDirectory target =
                 NewDirectory.begin(directory, new StorageChoice(backend, options.values()))) {
-            target.build(
-                    sink -> {
-                        ContentEncoder encoder = new ContentEncoder();
-                        ContentSink all = ContentSink.all(sink, encoder, progress);
-                        ContentSink member =
-                                new RestoreTransformer(
-                                        all, group, bump == null ? 0 : bump, recovery);
-                        if (snapshot.bbolt()) {
-                            EtcdSnapshotReader etcd = new EtcdSnapshotReader(snapshot);
-                            FromPdServer translation =
-                                    new FromPdServer(newIds(etcd, members), warnings::add);
-                            etcd.read(new TranslatingSink(translation, new KvToContent(member)));
-                        } else {
-                            snapshot.read(member);
-                        }
-                        recovery.requireGuarantee(System.currentTimeMillis());
-                        return encoder.sha256();
-                    });
+            target.build(sink -> {
+                ContentEncoder encoder = new ContentEncoder();
+                ContentSink all = ContentSink.all(sink, encoder, progress);
+                ContentSink member =
+                        new RestoreTransformer(all, group, bump == null ? 0 : bump, recovery);
+                if (snapshot.bbolt()) {
+                    EtcdSnapshotReader etcd = new EtcdSnapshotReader(snapshot);
+                    FromPdServer translation =
+                            new FromPdServer(newIds(etcd, members), warnings::add);
+                    etcd.read(new TranslatingSink(translation, new KvToContent(member)));
+                } else {
+                    snapshot.read(member);
+                }
+                recovery.requireGuarantee(System.currentTimeMillis());
+                return encoder.sha256();
+            });
         }
         if (recovery.lacksStores()) {
             warnings.add(

@@ -114,11 +114,9 @@ record ToPdServer(Optional<PdRelease> target, Consumer<String> warnings)
     private void translateGc(PdRecords records, KeyPath keys, PdRelease release) {
         List<KeyspaceMeta> keyspaces =
                 records.under(keys.of(KeyPath.KEYSPACE_METAS)).stream()
-                        .flatMap(
-                                record ->
-                                        KeyspaceDirectory.readable(
-                                                keys.path(record.key()), record.value())
-                                                .stream())
+                        .flatMap(record ->
+                                KeyspaceDirectory.readable(keys.path(record.key()), record.value())
+                                        .stream())
                         .toList();
         boolean keepGlobal = release.has(PdRelease.Trait.GC_STATES);
         if (!keepGlobal && !records.under(keys.of(KeyPath.GLOBAL_GC_BARRIERS)).isEmpty()) {

@@ -68,7 +68,7 @@ public final class DatabaseFile implements AutoCloseable {
     }
 
     private Path workDirectory() {
-        return directories.get(directories.size() - 1);
+        return directories.getLast();
     }
 
     private Connection connect(String settings) throws SQLException {

@@ -104,17 +104,14 @@ final class BackendsCommand extends OfflineCommand {
             entry.provider()
                     .map(BackendsCommand::defaults)
                     .filter(options -> !options.isEmpty())
-                    .ifPresent(
-                            options ->
-                                    out.printf(
-                                            row, "", "", "options: " + String.join(",", options)));
+                    .ifPresent(options ->
+                            out.printf(row, "", "", "options: " + String.join(",", options)));
         }
-        directory.ifPresent(
-                path ->
-                        out.println(
-                                "plugin directory: "
-                                        + path
-                                        + (Files.notExists(path) ? " (does not exist)" : "")));
+        directory.ifPresent(path ->
+                out.println(
+                        "plugin directory: "
+                                + path
+                                + (Files.notExists(path) ? " (does not exist)" : "")));
     }
 
     private static String json(Optional<Path> directory, List<Entry> entries) throws IOException {

@@ -69,15 +69,14 @@ final class ConvertCommand extends ProgressCommand {
         try (SourceDirectory source = damage.open(directory);
                 NewDirectory target = NewDirectory.begin(output, made.choice())) {
             String digest =
-                    target.build(
-                            sink -> {
-                                ContentEncoder encoder = new ContentEncoder();
-                                reportRegionDamage(
-                                        ContentSource.read(
-                                                source.storage(),
-                                                ContentSink.all(sink, encoder, progress)));
-                                return encoder.sha256();
-                            });
+                    target.build(sink -> {
+                        ContentEncoder encoder = new ContentEncoder();
+                        reportRegionDamage(
+                                ContentSource.read(
+                                        source.storage(),
+                                        ContentSink.all(sink, encoder, progress)));
+                        return encoder.sha256();
+                    });
             // Copy the files that the node keeps beside the data of its backend.
             for (String name :
                     List.of(

@@ -63,10 +63,8 @@ final class ImportCommand extends ProgressCommand {
         InputStream buffered = new BufferedInputStream(in, BUFFER_BYTES);
         try (NewDirectory target = NewDirectory.begin(directory, made.choice())) {
             String digest =
-                    target.build(
-                            sink ->
-                                    ContentDecoder.decode(
-                                            name, buffered, ContentSink.all(sink, progress)));
+                    target.build(sink ->
+                            ContentDecoder.decode(name, buffered, ContentSink.all(sink, progress)));
             streams()
                     .out()
                     .println(directory + ": imported: " + progress.counts() + ", digest " + digest);

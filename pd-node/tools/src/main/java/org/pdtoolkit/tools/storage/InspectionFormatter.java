@@ -55,14 +55,13 @@ final class InspectionFormatter {
                 "snapshot",
                 result.content()
                         .snapshot()
-                        .map(
-                                s ->
-                                        String.format(
-                                                Locale.ROOT,
-                                                "index %d, term %d, %s",
-                                                s.index(),
-                                                s.term(),
-                                                ByteSize.formatRounded(s.bytes())))
+                        .map(s ->
+                                String.format(
+                                        Locale.ROOT,
+                                        "index %d, term %d, %s",
+                                        s.index(),
+                                        s.term(),
+                                        ByteSize.formatRounded(s.bytes())))
                         .orElse("none"));
         row(
                 text,

@@ -96,10 +96,9 @@ final class RepairClient implements RepairTarget, AutoCloseable {
     public Optional<Member> ownEntry(Listing cluster) {
         Set<String> own = NodeConfig.resolved(new TreeSet<>(ownPeerUrls()));
         return cluster.members().stream()
-                .filter(
-                        member ->
-                                NodeConfig.resolved(new TreeSet<>(member.peerUrls())).stream()
-                                        .anyMatch(own::contains))
+                .filter(member ->
+                        NodeConfig.resolved(new TreeSet<>(member.peerUrls())).stream()
+                                .anyMatch(own::contains))
                 .findFirst();
     }
 
@@ -238,14 +237,13 @@ final class RepairClient implements RepairTarget, AutoCloseable {
                 stub().memberList(MemberListRequest.newBuilder().setLinearizable(true).build());
         List<Member> members =
                 response.getMembersList().stream()
-                        .map(
-                                m ->
-                                        new Member(
-                                                m.getID(),
-                                                m.getName(),
-                                                m.getPeerURLsList(),
-                                                m.getClientURLsList(),
-                                                m.getIsLearner()))
+                        .map(m ->
+                                new Member(
+                                        m.getID(),
+                                        m.getName(),
+                                        m.getPeerURLsList(),
+                                        m.getClientURLsList(),
+                                        m.getIsLearner()))
                         .toList();
         return new Listing(response.getHeader().getClusterId(), members);
     }

@@ -166,11 +166,8 @@ final class RepairDirectory {
                     long id = identity.get().memberId();
                     wasLearner =
                             members.stream()
-                                            .anyMatch(
-                                                    m ->
-                                                            m.id() == id
-                                                                    && m.learner()
-                                                                    && !m.isJoining())
+                                            .anyMatch(m ->
+                                                    m.id() == id && m.learner() && !m.isJoining())
                                     && !StoredGroup.isPromotedInLog(view, storage.log(), id);
                 }
             }

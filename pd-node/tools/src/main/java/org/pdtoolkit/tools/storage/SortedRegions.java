@@ -75,15 +75,13 @@ final class SortedRegions {
         for (int from = 0; from < count; from += most) {
             int first = from;
             Bytes[] values = new Bytes[Math.min(most, count - first)];
-            store.load(
-                    (id, value) -> {
-                        int at =
-                                Arrays.binarySearch(
-                                        ids, first, first + values.length, id ^ Long.MIN_VALUE);
-                        if (at >= 0) {
-                            values[at - first] = value;
-                        }
-                    });
+            store.load((id, value) -> {
+                int at =
+                        Arrays.binarySearch(ids, first, first + values.length, id ^ Long.MIN_VALUE);
+                if (at >= 0) {
+                    values[at - first] = value;
+                }
+            });
             for (int i = 0; i < values.length; i++) {
                 sink.region(ids[first + i] ^ Long.MIN_VALUE, values[i]);
             }

@@ -84,9 +84,7 @@ final class TestCommand extends OfflineCommand {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:+UseSerialGC", "-Djava.io.tmpdir=" + scratch));
-        if (Runtime.version().feature() >= 22) {
-            command.add("--enable-native-access=ALL-UNNAMED");
-        }
+        command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(List.of("-cp", String.join(File.pathSeparator, classPath), KIT_MAIN));
         command.add(subject.provider().orElseThrow().getClass().getName());
         command.addAll(List.of(scratch.toString(), longTests ? "long" : "short"));

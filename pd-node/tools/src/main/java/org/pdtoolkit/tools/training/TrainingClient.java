@@ -18,7 +18,7 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
 
 /**
  * Sends timestamp requests, writes and reads to a node while {@code scripts/class-data} records the
- * classes that it loads, and its profile for the AOT cache (Java 24 and later).
+ * classes that it loads, and its profile for the AOT cache.
  */
 final class TrainingClient {
     private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(60);

@@ -25,14 +25,13 @@ public final class BalanceBench {
         try (TrialServer pd =
                 args[0].equals("virtual") ? new VirtualServer(seed) : new LiveServer(args[0])) {
             Map<String, Measure> measures = BalanceCases.run(args[1], pd, shape, seed);
-            measures.forEach(
-                    (name, measure) ->
-                            System.out.println(
-                                    String.join(
-                                            "\t",
-                                            name,
-                                            format(measure.minimum()),
-                                            format(measure.value()))));
+            measures.forEach((name, measure) ->
+                    System.out.println(
+                            String.join(
+                                    "\t",
+                                    name,
+                                    format(measure.minimum()),
+                                    format(measure.value()))));
         }
     }
 

@@ -326,12 +326,11 @@ final class BalanceCases {
     /** Returns the rates of the hot regions on each store. */
     private static List<List<Double>> loads(Map<SimRegion, Double> rates, boolean read) {
         Map<Long, List<Double>> loads = new HashMap<>();
-        rates.forEach(
-                (region, rate) -> {
-                    for (long store : loaded(region, read)) {
-                        loads.computeIfAbsent(store, id -> new ArrayList<>()).add(rate);
-                    }
-                });
+        rates.forEach((region, rate) -> {
+            for (long store : loaded(region, read)) {
+                loads.computeIfAbsent(store, id -> new ArrayList<>()).add(rate);
+            }
+        });
         return List.copyOf(loads.values());
     }
 

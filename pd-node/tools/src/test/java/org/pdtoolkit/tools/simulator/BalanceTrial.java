@@ -137,13 +137,12 @@ final class BalanceTrial implements SimCluster.Pd {
         double[] sizes = sizes(count);
         List<ByteString> keys = boundaries(count);
         Map<Map<String, String>, PriorityQueue<Slot>> queues = new LinkedHashMap<>();
-        groups.forEach(
-                (labels, stores) -> {
-                    PriorityQueue<Slot> queue =
-                            new PriorityQueue<>(Comparator.comparingDouble(Slot::order));
-                    stores.forEach(store -> queue.add(new Slot(store, 0, random.nextDouble())));
-                    queues.put(labels, queue);
-                });
+        groups.forEach((labels, stores) -> {
+            PriorityQueue<Slot> queue =
+                    new PriorityQueue<>(Comparator.comparingDouble(Slot::order));
+            stores.forEach(store -> queue.add(new Slot(store, 0, random.nextDouble())));
+            queues.put(labels, queue);
+        });
         Map<Long, Integer> led = new HashMap<>();
         long id = pd.allocateIds(count * (1 + groups.size() * voters));
         for (int i = 0; i < count; i++) {

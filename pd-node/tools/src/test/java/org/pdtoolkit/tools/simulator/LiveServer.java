@@ -160,11 +160,10 @@ final class LiveServer implements TrialServer {
 
     @Override
     public void configureHotScheduler(Map<String, String> settings) {
-        settings.forEach(
-                (name, value) ->
-                        post(
-                                "scheduler-config/balance-hot-region-scheduler/config",
-                                "{\"" + name + "\":\"" + value + "\"}"));
+        settings.forEach((name, value) ->
+                post(
+                        "scheduler-config/balance-hot-region-scheduler/config",
+                        "{\"" + name + "\":\"" + value + "\"}"));
     }
 
     @Override

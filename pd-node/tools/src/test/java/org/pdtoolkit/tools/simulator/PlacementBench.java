@@ -105,11 +105,10 @@ public final class PlacementBench {
                         violations,
                         result.audit().finished());
             }
-            broken.forEach(
-                    (system, count) ->
-                            System.err.printf(
-                                    "bench: %s: faults in %d of %d clusters; %d operators%n",
-                                    system, count, clusters, operators.get(system)));
+            broken.forEach((system, count) ->
+                    System.err.printf(
+                            "bench: %s: faults in %d of %d clusters; %d operators%n",
+                            system, count, clusters, operators.get(system)));
         } finally {
             pool.shutdown();
         }

@@ -53,10 +53,9 @@ final class VirtualServer implements TrialServer {
         Cluster cluster = new Cluster(() -> ++lastId, random.split());
         cluster.now(now);
         cluster.failures()
-                .listener(
-                        (source, cause) -> {
-                            throw new AssertionError(source + " failed", cause);
-                        });
+                .listener((source, cause) -> {
+                    throw new AssertionError(source + " failed", cause);
+                });
         return cluster;
     }
 

@@ -53,10 +53,9 @@ class BoltSnapshotFuzzer {
         original = encode(Snapshots.decode(snapshots.save(commands)));
         used =
                 IntStream.range(0, original.length)
-                        .filter(
-                                at ->
-                                        IntStream.range(Math.max(0, at - FIELD_BYTES), at + 1)
-                                                .anyMatch(near -> original[near] != 0))
+                        .filter(at ->
+                                IntStream.range(Math.max(0, at - FIELD_BYTES), at + 1)
+                                        .anyMatch(near -> original[near] != 0))
                         .toArray();
     }
 

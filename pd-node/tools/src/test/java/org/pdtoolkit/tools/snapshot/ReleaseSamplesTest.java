@@ -45,11 +45,10 @@ class ReleaseSamplesTest {
         assertEquals(
                 PdRelease.SUPPORTED,
                 versions().stream()
-                        .map(
-                                version ->
-                                        PdRelease.parse(version)
-                                                .flatMap(PdRelease::newestPatch)
-                                                .orElseThrow())
+                        .map(version ->
+                                PdRelease.parse(version)
+                                        .flatMap(PdRelease::newestPatch)
+                                        .orElseThrow())
                         .distinct()
                         .toList());
     }
@@ -96,11 +95,8 @@ class ReleaseSamplesTest {
         assertEquals("2h0m0s", schedule(moved).get("switch-witness-interval"));
 
         // pd-node stores no scheduler's name.
-        moved.replaceAll(
-                (path, value) ->
-                        Bytes.utf8(
-                                value.toUtf8()
-                                        .replaceFirst("\"name\":\"[a-z-]+-scheduler\",", "")));
+        moved.replaceAll((path, value) ->
+                Bytes.utf8(value.toUtf8().replaceFirst("\"name\":\"[a-z-]+-scheduler\",", "")));
         Map<String, Bytes> returned =
                 translate(moved, new ToPdServer(Optional.empty(), warnings::add), meta);
 
@@ -109,13 +105,11 @@ class ReleaseSamplesTest {
                 version.matches("v[78][.]1[.].*"),
                 returned.get(KeyPath.CONFIG).toUtf8().contains("trace-region-flow"));
         assertEquals(original.keySet(), returned.keySet());
-        original.forEach(
-                (path, value) -> {
-                    if (path.startsWith(KeyPath.SCHEDULER_CONFIGS)) {
-                        assertEquals(
-                                JsonTree.parse(value), JsonTree.parse(returned.get(path)), path);
-                    }
-                });
+        original.forEach((path, value) -> {
+            if (path.startsWith(KeyPath.SCHEDULER_CONFIGS)) {
+                assertEquals(JsonTree.parse(value), JsonTree.parse(returned.get(path)), path);
+            }
+        });
         assertEquals(listed, config(returned).get(ScheduleRows.SCHEDULERS_V2));
         for (String name : List.of("switch-witness-interval", "swtich-witness-interval")) {
             assertEquals(schedule(original).get(name), schedule(returned).get(name), name);

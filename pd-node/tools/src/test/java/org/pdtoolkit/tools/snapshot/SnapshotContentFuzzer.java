@@ -39,10 +39,8 @@ class SnapshotContentFuzzer {
     static Stream<byte[]> seeds() throws IOException {
         List<Command> commands =
                 Snapshots.generate(1).stream()
-                        .filter(
-                                command ->
-                                        !(command instanceof Command.Write)
-                                                || command.encode().size() < 40)
+                        .filter(command ->
+                                !(command instanceof Command.Write) || command.encode().size() < 40)
                         .toList();
         ByteBuffer in =
                 ByteBuffer.wrap(Files.readAllBytes(new Snapshots(directory).save(commands)));

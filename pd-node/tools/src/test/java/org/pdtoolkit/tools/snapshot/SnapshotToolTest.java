@@ -187,20 +187,20 @@ class SnapshotToolTest {
             useHeadersInDisplayName = true,
             delimiter = '|',
             textBlock =
-                    """
-            WORDS                                                  | SAYS
-            --bump-revision 5                                      | must be used together
-            --mark-compacted                                       | must be used together
-            --bump-revision 0 --mark-compacted                     | must be used together
-            --bump-revision x --mark-compacted                     | --bump-revision
-            --bump-revision 9223372036854775800 --mark-compacted   | would overflow if raised
-            --id-margin -1                                         | expected 0 to
-            --id-margin 9223372036854775807                        | expected 0 to
-            --timestamp-margin 315360001                           | expected 0 to 315360000
-            --storage paper                                        | unknown storage backend 'paper'
-            --advertise-peer-urls http://127.0.0.1:21009           | only once
-            --name n4                                              | n4
-            """)
+"""
+WORDS                                                  | SAYS
+--bump-revision 5                                      | must be used together
+--mark-compacted                                       | must be used together
+--bump-revision 0 --mark-compacted                     | must be used together
+--bump-revision x --mark-compacted                     | --bump-revision
+--bump-revision 9223372036854775800 --mark-compacted   | would overflow if raised
+--id-margin -1                                         | expected 0 to
+--id-margin 9223372036854775807                        | expected 0 to
+--timestamp-margin 315360001                           | expected 0 to 315360000
+--storage paper                                        | unknown storage backend 'paper'
+--advertise-peer-urls http://127.0.0.1:21009           | only once
+--name n4                                              | n4
+""")
     void badArgumentsAreRefusedAndLeaveNothing(String words, String says) {
         String name = words.startsWith("--name") ? "n4" : "n1";
         Object[] more = words.startsWith("--name") ? new Object[0] : words.split(" ");

@@ -258,13 +258,13 @@ class TranslationTest {
         ours.forEach(key -> put(key, "x"));
         put(new KeyPath(8).leader(), "of another cluster");
         List<KeyValue> before = Snapshots.decode(snapshots.save(commands)).changes;
-        long revision = before.get(before.size() - 1).modRevision();
+        long revision = before.getLast().modRevision();
 
         Snapshots.Data after = Snapshots.decode(convert());
         ours.forEach(key -> assertNull(Snapshots.latest(after).apply(key), key.toString()));
         assertNotNull(Snapshots.latest(after).apply(new KeyPath(8).leader()));
         assertEquals(before, after.changes.subList(0, before.size()));
-        assertEquals(revision + 1, after.changes.get(after.changes.size() - 1).modRevision());
+        assertEquals(revision + 1, after.changes.getLast().modRevision());
     }
 
     @Test
@@ -324,14 +324,13 @@ class TranslationTest {
                         60,
                         KeyPath.gcBarriersPath(4) + "br",
                         70)
-                .forEach(
-                        (path, ts) ->
-                                assertTrue(
-                                        after.apply(KEYS.of(path))
-                                                .value()
-                                                .toUtf8()
-                                                .contains("\"safe_point\":" + ts),
-                                        path));
+                .forEach((path, ts) ->
+                        assertTrue(
+                                after.apply(KEYS.of(path))
+                                        .value()
+                                        .toUtf8()
+                                        .contains("\"safe_point\":" + ts),
+                                path));
         assertNull(after.apply(KEYS.of(KeyPath.GLOBAL_GC_BARRIERS + "br")));
         assertNull(after.apply(KEYS.of(KeyPath.MOVED_FROM)));
     }

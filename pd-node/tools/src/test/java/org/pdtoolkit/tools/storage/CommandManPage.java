@@ -71,11 +71,10 @@ public class CommandManPage {
         }
         command.positionalParameters().stream()
                 .filter(ArgSpec::isMultiValue)
-                .map(
-                        p ->
-                                p.hideParamSyntax()
-                                        ? italic(p.paramLabel())
-                                        : "[\\-\\- " + italic(p.paramLabel()) + "...]")
+                .map(p ->
+                        p.hideParamSyntax()
+                                ? italic(p.paramLabel())
+                                : "[\\-\\- " + italic(p.paramLabel()) + "...]")
                 .forEach(shown -> words.append(' ').append(shown));
         line(words.toString());
         line(".br");

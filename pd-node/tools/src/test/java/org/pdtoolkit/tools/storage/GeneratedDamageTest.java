@@ -59,10 +59,9 @@ class GeneratedDamageTest {
                     List<Path> files;
                     try (Stream<Path> all = Files.walk(copy)) {
                         files =
-                                all.filter(
-                                                file ->
-                                                        file.toFile().isFile()
-                                                                && file.toFile().length() > 0)
+                                all.filter(file ->
+                                                file.toFile().isFile()
+                                                        && file.toFile().length() > 0)
                                         .sorted()
                                         .toList();
                     }

@@ -63,22 +63,16 @@ class LostLogTest {
 
     private static Stream<Arguments> losses() {
         return Stream.of("file", "h2")
-                .flatMap(
-                        backend ->
-                                Stream.of(
-                                                FileDamage.DELETED,
-                                                FileDamage.EMPTIED,
-                                                FileDamage.HALVED,
-                                                FileDamage.FLIPPED_AT_START)
-                                        .flatMap(
-                                                damage ->
-                                                        Stream.of(true, false)
-                                                                .map(
-                                                                        marked ->
-                                                                                Arguments.of(
-                                                                                        backend,
-                                                                                        damage,
-                                                                                        marked))));
+                .flatMap(backend ->
+                        Stream.of(
+                                        FileDamage.DELETED,
+                                        FileDamage.EMPTIED,
+                                        FileDamage.HALVED,
+                                        FileDamage.FLIPPED_AT_START)
+                                .flatMap(damage ->
+                                        Stream.of(true, false)
+                                                .map(marked ->
+                                                        Arguments.of(backend, damage, marked))));
     }
 
     /**

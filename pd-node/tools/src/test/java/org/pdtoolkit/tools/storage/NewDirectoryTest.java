@@ -119,10 +119,9 @@ class NewDirectoryTest {
             assertThrows(
                     IOException.class,
                     () ->
-                            target.build(
-                                    sink -> {
-                                        throw new IOException("damaged input");
-                                    }));
+                            target.build(sink -> {
+                                throw new IOException("damaged input");
+                            }));
         }
         assertEquals(List.of("lost+found"), names(volume));
     }

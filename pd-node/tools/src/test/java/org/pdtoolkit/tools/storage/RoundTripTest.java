@@ -68,16 +68,14 @@ class RoundTripTest {
             contents.put("history " + seed, history::runOn);
         }
         return Tool.conversions()
-                .flatMap(
-                        way ->
-                                contents.entrySet().stream()
-                                        .map(
-                                                content ->
-                                                        Arguments.of(
-                                                                way.getKey(),
-                                                                way.getValue(),
-                                                                content.getKey(),
-                                                                content.getValue())));
+                .flatMap(way ->
+                        contents.entrySet().stream()
+                                .map(content ->
+                                        Arguments.of(
+                                                way.getKey(),
+                                                way.getValue(),
+                                                content.getKey(),
+                                                content.getValue())));
     }
 
     private static void hardStateOnly(Storage storage) {

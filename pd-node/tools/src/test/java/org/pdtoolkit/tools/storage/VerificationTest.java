@@ -120,11 +120,10 @@ class VerificationTest {
     @MethodSource("damage")
     void inconsistencyIsReportedAsDamage(String expected, Change change) throws IOException {
         StorageCheck verification =
-                verify(
-                        storage -> {
-                            sound(storage);
-                            change.make(storage);
-                        });
+                verify(storage -> {
+                    sound(storage);
+                    change.make(storage);
+                });
 
         assertEquals(1, verification.problems().size(), verification.problems().toString());
         String problem = verification.problems().get(0);
@@ -154,12 +153,11 @@ class VerificationTest {
         for (AppliedState at :
                 List.of(new AppliedState(20, 3, NO_MEMBERS), new AppliedState(9, 1, NO_MEMBERS))) {
             StorageCheck verification =
-                    verify(
-                            storage -> {
-                                sound(storage);
-                                commit(storage, at);
-                                snapshot(storage, at.index(), at.term());
-                            });
+                    verify(storage -> {
+                        sound(storage);
+                        commit(storage, at);
+                        snapshot(storage, at.index(), at.term());
+                    });
 
             assertEquals(List.of(), verification.problems());
             assertEquals(1, verification.notes().size());
@@ -169,11 +167,10 @@ class VerificationTest {
     @Test
     void aSnapshotThatIsNotYetInstalledIsANote() throws IOException {
         StorageCheck verification =
-                verify(
-                        storage -> {
-                            sound(storage);
-                            snapshot(storage, 20, 3);
-                        });
+                verify(storage -> {
+                    sound(storage);
+                    snapshot(storage, 20, 3);
+                });
 
         assertEquals(List.of(), verification.problems());
         assertEquals(1, verification.notes().size());

@@ -267,7 +267,7 @@ public final class Bundle implements Transport {
             return "run the command on the cluster, without --bundle";
         }
         // The cluster's data is collected after the members', so it ends the list.
-        Manifest.Missing last = missing.get(missing.size() - 1);
+        Manifest.Missing last = missing.getLast();
         return "the bundle lacks "
                 + last.what()
                 + " ("

@@ -29,7 +29,7 @@ final class EventPages {
         long since = query.number("since", 0);
         long until = query.number("until", Long.MAX_VALUE);
         List<?> events = Json.list(page, "events");
-        long oldest = events.isEmpty() ? until : time(events.get(events.size() - 1));
+        long oldest = events.isEmpty() ? until : time(events.getLast());
         String next = Json.text(page, "next");
         if (oldest < since) {
             page.put("next", "");

@@ -167,9 +167,8 @@ final class ListReplies {
     private static Predicate<StoreStatus> labelled(Pattern key, Pattern value) {
         return store ->
                 store.labels().entrySet().stream()
-                        .anyMatch(
-                                label ->
-                                        key.matcher(label.getKey()).find()
-                                                && value.matcher(label.getValue()).find());
+                        .anyMatch(label ->
+                                key.matcher(label.getKey()).find()
+                                        && value.matcher(label.getValue()).find());
     }
 }

@@ -82,12 +82,11 @@ record Manifest(
                 Boolean.TRUE.equals(Json.field(json, "redacted")),
                 Endpoint.parseList(String.join(",", strings(json, "endpoints"))),
                 Json.list(json, "members").stream()
-                        .map(
-                                m ->
-                                        new Member(
-                                                Json.text(m, "name"),
-                                                strings(m, "urls"),
-                                                Json.text(m, "directory")))
+                        .map(m ->
+                                new Member(
+                                        Json.text(m, "name"),
+                                        strings(m, "urls"),
+                                        Json.text(m, "directory")))
                         .toList(),
                 Json.list(json, "missing").stream()
                         .map(part -> new Missing(Json.text(part, "what"), Json.text(part, "why")))

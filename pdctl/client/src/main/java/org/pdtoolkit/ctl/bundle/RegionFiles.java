@@ -67,7 +67,7 @@ final class RegionFiles {
     private synchronized String lastEndKey(int index) {
         if (lastEndKeys[index] == null) {
             List<String> lines = lines(index);
-            lastEndKeys[index] = key(lines.get(lines.size() - 1), "end_key");
+            lastEndKeys[index] = key(lines.getLast(), "end_key");
         }
         return lastEndKeys[index];
     }

@@ -149,10 +149,8 @@ final class RegionReplies {
         Iterable<String> found =
                 () ->
                         stream(from)
-                                .takeWhile(
-                                        r ->
-                                                end.isEmpty()
-                                                        || startKey(r).compareToIgnoreCase(end) < 0)
+                                .takeWhile(r ->
+                                        end.isEmpty() || startKey(r).compareToIgnoreCase(end) < 0)
                                 .limit(limit > 0 ? limit : Long.MAX_VALUE)
                                 .iterator();
         return counted(limit > 0 ? stream(found).toList() : found);
@@ -175,11 +173,9 @@ final class RegionReplies {
         Predicate<String> leads = any.and(r -> peerOn(r, "leader", store) != null);
         Predicate<String> learns =
                 any.and(r -> r.contains("\"is_learner\""))
-                        .and(
-                                r ->
-                                        Boolean.TRUE.equals(
-                                                Json.field(
-                                                        peerOn(r, "peers", store), "is_learner")));
+                        .and(r ->
+                                Boolean.TRUE.equals(
+                                        Json.field(peerOn(r, "peers", store), "is_learner")));
         List<Predicate<String>> parts =
                 switch (type) {
                     case "", "all" ->
@@ -248,14 +244,13 @@ final class RegionReplies {
             counts.merge(RegionFiles.number(region, field) / bound, 1L, Long::sum);
         }
         List<Object> columns = new ArrayList<>();
-        counts.forEach(
-                (index, count) -> {
-                    Map<String, Long> column = new LinkedHashMap<>();
-                    column.put("start", index * bound);
-                    column.put("end", (index + 1) * bound - 1);
-                    column.put("count", count);
-                    columns.add(column);
-                });
+        counts.forEach((index, count) -> {
+            Map<String, Long> column = new LinkedHashMap<>();
+            column.put("start", index * bound);
+            column.put("end", (index + 1) * bound - 1);
+            column.put("count", count);
+            columns.add(column);
+        });
         return Reply.json(columns);
     }
 

@@ -14,11 +14,10 @@ public final class CertificateFiles {
     public static Optional<CertificateSummary> own(Connection connection) {
         return Optional.of(connection.cert())
                 .filter(file -> !file.isEmpty())
-                .map(
-                        file ->
-                                CertificateSummary.of(
-                                        TlsFiles.certificates("--cert", Path.of(file)),
-                                        authorities(connection)));
+                .map(file ->
+                        CertificateSummary.of(
+                                TlsFiles.certificates("--cert", Path.of(file)),
+                                authorities(connection)));
     }
 
     /** Returns the certificates of {@code --cacert}. */

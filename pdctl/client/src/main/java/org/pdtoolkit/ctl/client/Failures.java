@@ -59,7 +59,7 @@ final class Failures {
             membersByWhy.merge(
                     failure.why(), failure.endpoint().toString(), (all, one) -> all + ", " + one);
         }
-        Failure last = failures.get(failures.size() - 1);
+        Failure last = failures.getLast();
         if (!request.isRead() && last.exit() != ExitCode.CANNOT_CONNECT) {
             // Only the last member may have handled a write, so its outcome is the write's.
             best = last;

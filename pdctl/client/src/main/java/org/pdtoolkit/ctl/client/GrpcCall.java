@@ -238,7 +238,7 @@ public final class GrpcCall {
         }
         // The outcome of a write is that of the last attempt; a learner's rejection must not mask
         // it.
-        Failures.Failure last = failures.get(failures.size() - 1);
+        Failures.Failure last = failures.getLast();
         boolean sent = !request.isRead() && last.exit() != ExitCode.CANNOT_CONNECT;
         throw Failures.report(request, sent ? List.of(last) : failures);
     }

@@ -26,11 +26,10 @@ public final class ParallelReads implements Closeable {
      *     stores"
      */
     public ParallelReads(PdClient client, Map<String, String> actions) {
-        actions.forEach(
-                (path, what) -> {
-                    PdClient own = client.copyForThread();
-                    reads.put(path, new Read<>(() -> own.get(what, path).body()));
-                });
+        actions.forEach((path, what) -> {
+            PdClient own = client.copyForThread();
+            reads.put(path, new Read<>(() -> own.get(what, path).body()));
+        });
         all.addAll(reads.values());
     }
 

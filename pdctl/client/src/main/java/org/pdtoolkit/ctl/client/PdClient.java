@@ -215,7 +215,7 @@ public final class PdClient {
      * @param earlier requests that are assumed to be applied first; their changes are not reported
      */
     public Object validate(List<Request> earlier, List<Request> writes) {
-        Request write = writes.get(writes.size() - 1);
+        Request write = writes.getLast();
         Map<String, String> described = described(write);
         if (!earlier.isEmpty() || writes.size() > 1) {
             described.put("earlier", described(earlier));

@@ -44,7 +44,7 @@ public final class ProcessExit implements Runnable {
     }
 
     private static synchronized Runnable takeCleanUp() {
-        return CLEAN_UPS.isEmpty() ? null : CLEAN_UPS.remove(CLEAN_UPS.size() - 1);
+        return CLEAN_UPS.isEmpty() ? null : CLEAN_UPS.removeLast();
     }
 
     /** Ends the process without the clean-ups, which a finished command has run itself. */

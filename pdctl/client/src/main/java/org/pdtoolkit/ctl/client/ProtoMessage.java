@@ -130,7 +130,7 @@ public final class ProtoMessage {
 
     private Object last(int field) {
         List<Object> values = fields.get(field);
-        return values == null ? null : values.get(values.size() - 1);
+        return values == null ? null : values.getLast();
     }
 
     /** Returns a bytes field, or an empty array if it is absent. */

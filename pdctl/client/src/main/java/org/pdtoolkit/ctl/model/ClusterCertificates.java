@@ -141,15 +141,14 @@ public record ClusterCertificates(
         List<Sighting> sightings = new ArrayList<>();
         List<MemberCertificates.Port> ports = new ArrayList<>();
         CertificateFiles.own(connection)
-                .ifPresent(
-                        own ->
-                                entries.add(
-                                        new Entry(
-                                                own,
-                                                Kind.PDCTL,
-                                                Set.of(connection.cert()),
-                                                Set.of(),
-                                                false)));
+                .ifPresent(own ->
+                        entries.add(
+                                new Entry(
+                                        own,
+                                        Kind.PDCTL,
+                                        Set.of(connection.cert()),
+                                        Set.of(),
+                                        false)));
         for (MemberRead<Optional<MemberCertificates>> read :
                 MemberRead.all(connection, states, MemberCertificates::read)) {
             String name = read.member();
@@ -173,15 +172,14 @@ public record ClusterCertificates(
         byClient(sightings, ports).forEach(client -> addClient(client, entries, uses));
         for (MemberStates.Member member : states.reachable()) {
             presentedBy(member, entries)
-                    .ifPresent(
-                            seen ->
-                                    entries.add(
-                                            new Entry(
-                                                    seen,
-                                                    Kind.MEMBER,
-                                                    Set.of(member.label()),
-                                                    Set.of(),
-                                                    false)));
+                    .ifPresent(seen ->
+                            entries.add(
+                                    new Entry(
+                                            seen,
+                                            Kind.MEMBER,
+                                            Set.of(member.label()),
+                                            Set.of(),
+                                            false)));
         }
         List<Refusal> refusals = judge(connection, states, uses, notSeen);
         return new ClusterCertificates(
@@ -245,11 +243,8 @@ public record ClusterCertificates(
 
     public List<Refusal> refusalsOf(Entry entry) {
         return refusals.stream()
-                .filter(
-                        one ->
-                                one.certificate
-                                        .fingerprint()
-                                        .equals(entry.certificate.fingerprint()))
+                .filter(one ->
+                        one.certificate.fingerprint().equals(entry.certificate.fingerprint()))
                 .toList();
     }
 
@@ -341,11 +336,10 @@ public record ClusterCertificates(
             for (MemberCertificates.Port port : ports) {
                 if (port.certificate().summary().fingerprint().equals(one.fingerprint())) {
                     port.earlier()
-                            .forEach(
-                                    earlier ->
-                                            renewed.put(
-                                                    List.of(earlier, one.client.address()),
-                                                    identity(one.client)));
+                            .forEach(earlier ->
+                                    renewed.put(
+                                            List.of(earlier, one.client.address()),
+                                            identity(one.client)));
                 }
             }
         }

@@ -79,12 +79,11 @@ public record ClusterTolerance(String summary, String limitedAt) {
             if (groups.size() == 1) {
                 groups.keySet().removeIf(domain -> domain.matches(LOOPBACK));
             }
-            groups.forEach(
-                    (domain, held) -> {
-                        if (held.size() > spare) {
-                            fatal.add(key + " " + domain + " (" + MemberStates.names(held) + ")");
-                        }
-                    });
+            groups.forEach((domain, held) -> {
+                if (held.size() > spare) {
+                    fatal.add(key + " " + domain + " (" + MemberStates.names(held) + ")");
+                }
+            });
             int survives = level.survives();
             while (inLargest(survives, groups) > spare) {
                 survives--;

@@ -15,13 +15,12 @@ public record FailingCalls(String name, List<String> calls, long seconds, String
     public static List<FailingCalls> read(PdClient client) {
         Object identity = client.jsonIfServed("get the failing calls", MemberIdentity.PATH);
         return Fields.listOrEmpty(identity, "failing_calls").stream()
-                .map(
-                        tree ->
-                                new FailingCalls(
-                                        Json.text(tree, "name"),
-                                        MemberIdentity.strings(tree, "calls"),
-                                        Fields.unsignedOrZero(tree, "seconds"),
-                                        Json.text(tree, "error")))
+                .map(tree ->
+                        new FailingCalls(
+                                Json.text(tree, "name"),
+                                MemberIdentity.strings(tree, "calls"),
+                                Fields.unsignedOrZero(tree, "seconds"),
+                                Json.text(tree, "error")))
                 .toList();
     }
 }

@@ -207,16 +207,14 @@ public record HistoryGroup(List<MemberReport> reports) {
     /** Returns one sentence for each peer that a member of the group has refused. */
     public List<String> refusals() {
         return reports.stream()
-                .flatMap(
-                        report ->
-                                report.identity().refusedPeers().stream()
-                                        .map(
-                                                peer ->
-                                                        nameOf(report)
-                                                                + " has refused the peer "
-                                                                + peer.label()
-                                                                + ": "
-                                                                + peer.reason()))
+                .flatMap(report ->
+                        report.identity().refusedPeers().stream()
+                                .map(peer ->
+                                        nameOf(report)
+                                                + " has refused the peer "
+                                                + peer.label()
+                                                + ": "
+                                                + peer.reason()))
                 .distinct()
                 .sorted()
                 .toList();
@@ -233,11 +231,10 @@ public record HistoryGroup(List<MemberReport> reports) {
     /** Returns {@link MemberIdentity#newVoters} of all members; only the older ones know them. */
     public Map<String, Long> newVoters() {
         Map<String, Long> millis = new TreeMap<>();
-        reports.forEach(
-                report ->
-                        report.identity()
-                                .newVoters()
-                                .forEach((id, left) -> millis.merge(id, left, Math::max)));
+        reports.forEach(report ->
+                report.identity()
+                        .newVoters()
+                        .forEach((id, left) -> millis.merge(id, left, Math::max)));
         return millis;
     }
 

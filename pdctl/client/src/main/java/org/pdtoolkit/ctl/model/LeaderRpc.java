@@ -71,11 +71,10 @@ public final class LeaderRpc {
                 .flatMap(member -> member.clientUrls().stream())
                 .findFirst()
                 .map(url -> Endpoint.parseList(url).get(0))
-                .orElseThrow(
-                        () ->
-                                new CtlException(
-                                        ExitCode.NO_LEADER,
-                                        "cannot " + what + ": the cluster has no leader",
-                                        "check the members with 'pdctl health'"));
+                .orElseThrow(() ->
+                        new CtlException(
+                                ExitCode.NO_LEADER,
+                                "cannot " + what + ": the cluster has no leader",
+                                "check the members with 'pdctl health'"));
     }
 }

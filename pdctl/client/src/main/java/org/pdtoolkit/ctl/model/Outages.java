@@ -192,10 +192,9 @@ public final class Outages {
         others.stream()
                 .filter(store -> verdict.stores().contains(store.id()))
                 .forEach(store -> engines.add(store.info().kind().engine()));
-        others.removeIf(
-                store ->
-                        verdict.stores().contains(store.id())
-                                || !engines.contains(store.info().kind().engine()));
+        others.removeIf(store ->
+                verdict.stores().contains(store.id())
+                        || !engines.contains(store.info().kind().engine()));
         others.removeIf(store -> store.isSilent() || store.isTombstone());
         List<TiflashStatus> statuses =
                 ParallelReads.map(others, store -> TiflashStatus.read(client.connection(), store));
@@ -230,17 +229,14 @@ public final class Outages {
                 EnumSet.of(Cause.NOT_REPORTED, Cause.STORE_UNKNOWN, Cause.UNKNOWN_OPERATOR);
         verdict.problems().stream()
                 .filter(problem -> unknown.stream().noneMatch(problem::is))
-                .forEach(
-                        problem ->
-                                problem.examples()
-                                        .forEach(example -> failing.add(example.region())));
+                .forEach(problem ->
+                        problem.examples().forEach(example -> failing.add(example.region())));
         OutageCheck check = new OutageCheck(facts(Set.of()), verdict.stores(), 0);
-        check.onProblem(
-                (cause, region) -> {
-                    if (verdict.has(cause) && !unknown.contains(cause)) {
-                        failing.add(region.id());
-                    }
-                });
+        check.onProblem((cause, region) -> {
+            if (verdict.has(cause) && !unknown.contains(cause)) {
+                failing.add(region.id());
+            }
+        });
         List<RegionRun> regions = new ArrayList<>();
         RegionScan.onStores(
                 client,

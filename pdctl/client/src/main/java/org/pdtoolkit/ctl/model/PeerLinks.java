@@ -62,10 +62,8 @@ public record PeerLinks(Map<String, Set<String>> connected) {
                 ? null
                 : series.stream()
                         .filter(peer -> !peer.group(2).equals("0"))
-                        .map(
-                                peer ->
-                                        Long.toUnsignedString(
-                                                Long.parseUnsignedLong(peer.group(1), 16)))
+                        .map(peer ->
+                                Long.toUnsignedString(Long.parseUnsignedLong(peer.group(1), 16)))
                         .collect(Collectors.toSet());
     }
 

@@ -105,7 +105,7 @@ public final class RegionLists {
                                     region -> ends.add(region.endKey()) && wanted.test(region),
                                     selected::add);
                         });
-                Bytes end = ends.isEmpty() ? reached : ends.get(ends.size() - 1);
+                Bytes end = ends.isEmpty() ? reached : ends.getLast();
                 Bytes next = end.compareTo(reached) > 0 ? end : span.end();
                 if (!reader.read(selected, ends.size())
                         || next.isEmpty()

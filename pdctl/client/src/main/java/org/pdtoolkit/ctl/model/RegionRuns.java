@@ -52,9 +52,7 @@ public final class RegionRuns {
                 region -> {
                     RegionRun next = RegionRun.of(region, RegionScan.isReported(region));
                     RegionRun joined =
-                            runs.isEmpty()
-                                    ? null
-                                    : runs.get(runs.size() - 1).join(next, prefixBytes);
+                            runs.isEmpty() ? null : runs.getLast().join(next, prefixBytes);
                     if (joined == null) {
                         runs.add(next);
                     } else {

@@ -61,7 +61,7 @@ public final class RegionScan {
                         parse(body, (region, count) -> page.add(region));
                     });
             page.forEach(action);
-            Bytes end = page.isEmpty() ? Bytes.EMPTY : page.get(page.size() - 1).endKey();
+            Bytes end = page.isEmpty() ? Bytes.EMPTY : page.getLast().endKey();
             from = end.compareTo(from) > 0 && span.contains(end) ? end : Bytes.EMPTY;
         } while (!from.isEmpty());
     }

@@ -53,10 +53,8 @@ public record ReplicationStatus(SiteReplication mode, double progress) {
                             mode,
                             json,
                             StoreStatus.readAll(client).values().stream()
-                                    .filter(
-                                            store ->
-                                                    mode.site(store.info())
-                                                            .equals(mode.zones().primary()))
+                                    .filter(store ->
+                                            mode.site(store.info()).equals(mode.zones().primary()))
                                     .map(StoreStatus::id)
                                     .toList());
         }
@@ -68,14 +66,13 @@ public record ReplicationStatus(SiteReplication mode, double progress) {
             SiteReplication mode, Object json, List<Long> available) {
         DrStatus status =
                 DrState.of(Json.text(json, "state"))
-                        .map(
-                                state ->
-                                        new DrStatus(
-                                                state,
-                                                Fields.unsignedOrZero(json, "state_id"),
-                                                0,
-                                                available,
-                                                Fields.flagOrFalse(json, "dr_connected")))
+                        .map(state ->
+                                new DrStatus(
+                                        state,
+                                        Fields.unsignedOrZero(json, "state_id"),
+                                        0,
+                                        available,
+                                        Fields.flagOrFalse(json, "dr_connected")))
                         .orElse(SiteReplication.NO_STATUS);
         return new SiteReplication(mode.enabled(), mode.zones(), status, Set.of());
     }

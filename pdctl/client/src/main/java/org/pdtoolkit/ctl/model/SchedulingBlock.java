@@ -156,10 +156,8 @@ public record SchedulingBlock(
         for (TemporarySettings.Entry entry : temporary.entries()) {
             Optional<Switch> off =
                     switches.stream()
-                            .filter(
-                                    one ->
-                                            one.name.equals(entry.key())
-                                                    && one.off.test(entry.value()))
+                            .filter(one ->
+                                    one.name.equals(entry.key()) && one.off.test(entry.value()))
                             .findFirst();
             blocks.add(
                     new SchedulingBlock(
@@ -193,16 +191,15 @@ public record SchedulingBlock(
     public static List<SchedulingBlock> missingSchedulers(List<?> running) {
         return BALANCERS.stream()
                 .filter(name -> !running.contains(name))
-                .map(
-                        name ->
-                                new SchedulingBlock(
-                                        name,
-                                        name + " is not running",
-                                        "",
-                                        workOf(name),
-                                        false,
-                                        "scheduler add",
-                                        List.of(name)))
+                .map(name ->
+                        new SchedulingBlock(
+                                name,
+                                name + " is not running",
+                                "",
+                                workOf(name),
+                                false,
+                                "scheduler add",
+                                List.of(name)))
                 .toList();
     }
 

@@ -128,11 +128,10 @@ public final class StoreBalance {
                         .forEach(one -> constraintKeys.add(lower(Json.text(one, "key"))));
             }
         }
-        stores.forEach(
-                store ->
-                        store.labels.keySet().stream()
-                                .filter(key -> key.startsWith("$"))
-                                .forEach(constraintKeys::add));
+        stores.forEach(store ->
+                store.labels.keySet().stream()
+                        .filter(key -> key.startsWith("$"))
+                        .forEach(constraintKeys::add));
         return this;
     }
 
@@ -187,12 +186,10 @@ public final class StoreBalance {
     /** Returns whether a store is busy or has pending peers, which delays the schedulers. */
     public boolean throttled() {
         return stores.stream()
-                .anyMatch(
-                        store ->
-                                store.status.isBusy()
-                                        || store.number("pending_peer_count")
-                                                > Fields.decimalOr(
-                                                        schedule, "max-pending-peer-count", 64));
+                .anyMatch(store ->
+                        store.status.isBusy()
+                                || store.number("pending_peer_count")
+                                        > Fields.decimalOr(schedule, "max-pending-peer-count", 64));
     }
 
     /**
@@ -202,12 +199,11 @@ public final class StoreBalance {
      */
     public boolean unfinished(long unmovable) {
         double tolerance = 2 * toleratedMib(Fields.decimalOr(schedule, "tolerant-size-ratio", 0));
-        return pairs().anyMatch(
-                        pair ->
-                                pair.sizesDiffer(tolerance)
-                                        && pair.scoresDiffer(tolerance)
-                                        && !Double.isNaN(pair.source.slope())
-                                        && canMove(pair, unmovable));
+        return pairs().anyMatch(pair ->
+                pair.sizesDiffer(tolerance)
+                        && pair.scoresDiffer(tolerance)
+                        && !Double.isNaN(pair.source.slope())
+                        && canMove(pair, unmovable));
     }
 
     /** Returns how many regions the balancer leaves alone because they are empty. */
@@ -227,14 +223,13 @@ public final class StoreBalance {
     public List<Share> shares(long unmovable) {
         Map<Long, Long> groups = new HashMap<>();
         stores.forEach(store -> groups.put(store.id, store.id));
-        pairs().forEach(
-                        pair -> {
-                            long from = groups.get(pair.source.id);
-                            long to = groups.get(pair.target.id);
-                            if (from != to && canMove(pair, unmovable)) {
-                                groups.replaceAll((store, group) -> group == from ? to : group);
-                            }
-                        });
+        pairs().forEach(pair -> {
+            long from = groups.get(pair.source.id);
+            long to = groups.get(pair.target.id);
+            if (from != to && canMove(pair, unmovable)) {
+                groups.replaceAll((store, group) -> group == from ? to : group);
+            }
+        });
         return stores.stream()
                 .collect(Collectors.groupingBy(store -> groups.get(store.id)))
                 .values()
@@ -255,13 +250,12 @@ public final class StoreBalance {
                 store -> store.weight / (Double.isNaN(store.slope()) ? usual : store.slope());
         double perPart = sum(group, Load::mib) / sum(group, part);
         return group.stream()
-                .map(
-                        store ->
-                                new Share(
-                                        store.id,
-                                        store.mib,
-                                        perPart * part.applyAsDouble(store),
-                                        regionMib));
+                .map(store ->
+                        new Share(
+                                store.id,
+                                store.mib,
+                                perPart * part.applyAsDouble(store),
+                                regionMib));
     }
 
     private double toleratedMib(double ratio) {

@@ -48,10 +48,8 @@ public record UnregisteredStores(
     public static UnregisteredStores of(Object storeList) {
         List<?> all = Fields.listOrEmpty(storeList, FIELD);
         Map<Long, String> sources = new HashMap<>();
-        all.forEach(
-                store ->
-                        sources.put(
-                                Fields.unsigned(store, "id"), Json.text(store, "source_address")));
+        all.forEach(store ->
+                sources.put(Fields.unsigned(store, "id"), Json.text(store, "source_address")));
         sources.values().removeIf(String::isEmpty);
         return new UnregisteredStores(
                 Json.field(storeList, FIELD) != null,

@@ -36,17 +36,15 @@ final class AffectedTables {
         usages.stream()
                 .filter(one -> one.getValue().regions() > 0)
                 .sorted(
-                        Comparator.comparing(
-                                        (Map.Entry<TableInfo, Usage> one) ->
-                                                one.getKey().isSystem())
+                        Comparator.comparing((Map.Entry<TableInfo, Usage> one) ->
+                                        one.getKey().isSystem())
                                 .thenComparingLong(one -> -one.getValue().regions()))
-                .forEach(
-                        one ->
-                                listed.add(
-                                        one.getKey().label()
-                                                + " ("
-                                                + Words.count(one.getValue().regions(), "region")
-                                                + ")"));
+                .forEach(one ->
+                        listed.add(
+                                one.getKey().label()
+                                        + " ("
+                                        + Words.count(one.getValue().regions(), "region")
+                                        + ")"));
         List<String> ranges =
                 catalog.isComplete()
                         ? List.of()

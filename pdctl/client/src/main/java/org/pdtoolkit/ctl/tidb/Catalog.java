@@ -55,10 +55,8 @@ public record Catalog(List<TableInfo> tables, String gap) {
             List<Long> wanted =
                     (tables.size() <= DETAILED_MAX ? tables.keySet() : detailed)
                             .stream()
-                                    .filter(
-                                            id ->
-                                                    tables.containsKey(id)
-                                                            && !tables.get(id).isDefined())
+                                    .filter(id ->
+                                            tables.containsKey(id) && !tables.get(id).isDefined())
                                     .toList();
             define(schema, wanted, tables, deadline);
             // TiDB omits a definition that it cannot read, as if the table did not exist.

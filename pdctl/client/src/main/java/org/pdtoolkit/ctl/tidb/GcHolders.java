@@ -108,34 +108,27 @@ public final class GcHolders {
         Instant halfway = point.plus(Duration.between(point, connection.now()).dividedBy(2));
         Map<String, Object> all = read(ComponentRecords.CHANGEFEEDS);
         List<Changefeed> feeds = new ArrayList<>();
-        all.forEach(
-                (key, status) -> {
-                    if (key.startsWith(prefix) && key.contains(ComponentRecords.STATUS)) {
-                        String name =
-                                key.substring(prefix.length())
-                                        .replace(ComponentRecords.STATUS, "/");
-                        Object info =
-                                all.get(key.replace(ComponentRecords.STATUS, "/changefeed/info/"));
-                        feeds.add(
-                                new Changefeed(
-                                        name.replaceFirst("^default/", ""),
-                                        Json.text(info, "state"),
-                                        JsonNumbers.unsigned(status, "checkpoint-ts")));
-                    }
-                });
+        all.forEach((key, status) -> {
+            if (key.startsWith(prefix) && key.contains(ComponentRecords.STATUS)) {
+                String name = key.substring(prefix.length()).replace(ComponentRecords.STATUS, "/");
+                Object info = all.get(key.replace(ComponentRecords.STATUS, "/changefeed/info/"));
+                feeds.add(
+                        new Changefeed(
+                                name.replaceFirst("^default/", ""),
+                                Json.text(info, "state"),
+                                JsonNumbers.unsigned(status, "checkpoint-ts")));
+            }
+        });
         return feeds.stream()
                 .filter(feed -> !feed.state().matches("finished|removed"))
-                .filter(
-                        feed ->
-                                feed.checkpoint() >= ts
-                                        && !Times.ofTso(feed.checkpoint()).isAfter(halfway))
+                .filter(feed ->
+                        feed.checkpoint() >= ts && !Times.ofTso(feed.checkpoint()).isAfter(halfway))
                 .sorted(Comparator.comparingLong(Changefeed::checkpoint))
-                .map(
-                        feed ->
-                                feed.name()
-                                        + (feed.state().matches("|normal")
-                                                ? ""
-                                                : " (" + feed.state() + ")"))
+                .map(feed ->
+                        feed.name()
+                                + (feed.state().matches("|normal")
+                                        ? ""
+                                        : " (" + feed.state() + ")"))
                 .toList();
     }
 
@@ -153,21 +146,19 @@ public final class GcHolders {
     public Optional<Transaction> oldestTransaction(String namespace) {
         String prefix = namespace + MIN_START_TS;
         return ComponentRecords.read(connection, prefix).entrySet().stream()
-                .map(
-                        one ->
-                                new Transaction(
-                                        one.getKey().substring(prefix.length()),
-                                        JsonNumbers.unsigned(one.getValue(), "start_ts")))
+                .map(one ->
+                        new Transaction(
+                                one.getKey().substring(prefix.length()),
+                                JsonNumbers.unsigned(one.getValue(), "start_ts")))
                 .filter(one -> one.startTs() > 0)
                 .min(Comparator.comparingLong(Transaction::startTs))
-                .map(
-                        one -> {
-                            String key = namespace + "/tidb/server/info/" + one.server();
-                            return new Transaction(
-                                    TidbServers.address(read(key).get(key), "listening_port")
-                                            .orElse(one.server()),
-                                    one.startTs());
-                        });
+                .map(one -> {
+                    String key = namespace + "/tidb/server/info/" + one.server();
+                    return new Transaction(
+                            TidbServers.address(read(key).get(key), "listening_port")
+                                    .orElse(one.server()),
+                            one.startTs());
+                });
     }
 
     private Map<String, Object> read(String prefix) {

@@ -84,15 +84,12 @@ public record KeyLayout(
     List<KeyColumn> entry(long index) {
         List<KeyColumn> columns = new ArrayList<>(indexes.getOrDefault(index, List.of()));
         if (!columns.isEmpty()) {
-            row.forEach(
-                    key ->
-                            columns.add(
-                                    clustered
-                                            ? key
-                                            : KeyColumn.handle(
-                                                    key.name(),
-                                                    KeyColumn.INDEX_HANDLE,
-                                                    key.unsigned())));
+            row.forEach(key ->
+                    columns.add(
+                            clustered
+                                    ? key
+                                    : KeyColumn.handle(
+                                            key.name(), KeyColumn.INDEX_HANDLE, key.unsigned())));
         }
         return columns;
     }

@@ -304,14 +304,13 @@ public record KeyName(SqlName table, String partition, String part) {
                 : info.partitions().stream()
                         .filter(one -> one.name().equalsIgnoreCase(partition))
                         .map(TableInfo.Partition::id)
-                        .reduce(
-                                (first, second) -> {
-                                    throw CtlException.usage(
-                                            "a DDL job is replacing the partition "
-                                                    + SqlName.quote(partition)
-                                                    + ", so its name is ambiguous",
-                                            "use the id t" + first + " or t" + second);
-                                })
+                        .reduce((first, second) -> {
+                            throw CtlException.usage(
+                                    "a DDL job is replacing the partition "
+                                            + SqlName.quote(partition)
+                                            + ", so its name is ambiguous",
+                                    "use the id t" + first + " or t" + second);
+                        })
                         .orElseThrow(() -> missing(info, "partition " + SqlName.quote(partition)));
     }
 

@@ -157,15 +157,14 @@ final class NameCache {
 
     private <T> T lookup(Map<Long, Entry<T>> cache, long id, Runnable load) {
         if (!isFresh(cache.get(id))) {
-            loader.execute(
-                    () -> {
-                        if (cache.size() > ENTRIES_MAX) {
-                            cache.clear();
-                        }
-                        if (!isFresh(cache.get(id))) {
-                            load.run();
-                        }
-                    });
+            loader.execute(() -> {
+                if (cache.size() > ENTRIES_MAX) {
+                    cache.clear();
+                }
+                if (!isFresh(cache.get(id))) {
+                    load.run();
+                }
+            });
         }
         Entry<T> entry = cache.get(id);
         return entry == null ? null : entry.value();

@@ -28,13 +28,12 @@ public final class SavedSchema implements Schema {
     /** Returns the tables as a JSON list, with one table on each line. */
     public static String json(List<TableInfo> tables) {
         return tables.stream()
-                .map(
-                        table -> {
-                            Map<String, Object> json =
-                                    new LinkedHashMap<>(Map.of("database", table.database()));
-                            json.putAll(table.json());
-                            return Json.compact(json);
-                        })
+                .map(table -> {
+                    Map<String, Object> json =
+                            new LinkedHashMap<>(Map.of("database", table.database()));
+                    json.putAll(table.json());
+                    return Json.compact(json);
+                })
                 .collect(Collectors.joining(",\n", "[\n", "\n]\n"));
     }
 

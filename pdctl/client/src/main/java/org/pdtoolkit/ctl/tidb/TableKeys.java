@@ -42,10 +42,9 @@ public final class TableKeys {
     /** Returns whether a span starts or ends at a key of a table or of TiDB's metadata. */
     public static boolean hasTidbBoundary(KeySpan span) {
         return Stream.of(span.start(), span.end())
-                .anyMatch(
-                        key ->
-                                (idOf(key) != NO_TABLE && key.at(1) == (byte) 0x80)
-                                        || MetaKeys.label(key) != null);
+                .anyMatch(key ->
+                        (idOf(key) != NO_TABLE && key.at(1) == (byte) 0x80)
+                                || MetaKeys.label(key) != null);
     }
 
     /** Returns all keys of a table or partition. */

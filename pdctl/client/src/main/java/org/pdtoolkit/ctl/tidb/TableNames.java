@@ -175,12 +175,11 @@ public final class TableNames {
             return text;
         }
         return pattern.matcher(text)
-                .replaceAll(
-                        found -> {
-                            String replacement = name.apply(found);
-                            return Matcher.quoteReplacement(
-                                    replacement.isEmpty() ? found.group() : replacement);
-                        });
+                .replaceAll(found -> {
+                    String replacement = name.apply(found);
+                    return Matcher.quoteReplacement(
+                            replacement.isEmpty() ? found.group() : replacement);
+                });
     }
 
     /** Returns a copy of a JSON value with {@code start_name} and {@code end_name} for its keys. */

@@ -208,8 +208,6 @@ public final class Tidb {
         return addresses;
     }
 
-    /** Returns the URL of an address. TiDB uses TLS on its status port if it does so towards PD. */
-
     /** Returns the first result. Threads also bound a name lookup, which has no timeout. */
     private static <T, R> R first(
             List<T> candidates, Function<T, R> request, long deadline, String who) {
@@ -219,12 +217,11 @@ public final class Tidb {
                         .<Callable<R>>map(one -> () -> request.apply(one))
                         .toList();
         ExecutorService threads =
-                Executors.newCachedThreadPool(
-                        task -> {
-                            Thread thread = new Thread(task, "pdctl-tidb");
-                            thread.setDaemon(true);
-                            return thread;
-                        });
+                Executors.newCachedThreadPool(task -> {
+                    Thread thread = new Thread(task, "pdctl-tidb");
+                    thread.setDaemon(true);
+                    return thread;
+                });
         try {
             return threads.invokeAny(tasks, deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {

@@ -26,14 +26,13 @@ public final class TidbServers {
     public static List<String> statusAddresses(Connection connection) {
         Map<String, Object> records = ComponentRecords.read(connection, TOPOLOGY);
         List<String> addresses = new ArrayList<>();
-        records.forEach(
-                (key, value) -> {
-                    if (key.endsWith(INFO)
-                            && records.containsKey(
-                                    key.substring(0, key.length() - INFO.length()) + ALIVE)) {
-                        address(value, "status_port").ifPresent(addresses::add);
-                    }
-                });
+        records.forEach((key, value) -> {
+            if (key.endsWith(INFO)
+                    && records.containsKey(
+                            key.substring(0, key.length() - INFO.length()) + ALIVE)) {
+                address(value, "status_port").ifPresent(addresses::add);
+            }
+        });
         return addresses;
     }
 

@@ -183,25 +183,25 @@ class DialerTest {
             delimiter = '|',
             textBlock =
                     """
-    http://pd.test:2379    | ''                | plain:80
-    https://pd.test:2379   | ''                | secure:8080
-    http://localhost:2379  | ''                |
-    http://127.1.2.3:2379  | ''                |
-    http://[::1]:2379      | ''                |
-    http://pd.test:2379    | *                 |
-    http://pd.test:2379    | a, TEST           |
-    http://pd.test:2379    | pd.test           |
-    http://pd.test:2379    | *.test            |
-    http://pd.test:2379    | .pd.test          | plain:80
-    http://pd.test:2379    | d.test            | plain:80
-    http://pd.test:2379    | pd.test:2379      |
-    http://pd.test:2379    | pd.test:80        | plain:80
-    http://10.1.2.3:2379   | 10.1.2.3          |
-    http://10.1.2.3:2379   | 10.0.0.0/15       |
-    http://10.1.2.3:2379   | 10.0.0.0/16,.2.3  | plain:80
-    http://[fd00::1]:2379  | fd00::/8          |
-    http://[fd00::1]:2379  | [fd00:0::1]:2379  |
-    """)
+                    http://pd.test:2379    | ''                | plain:80
+                    https://pd.test:2379   | ''                | secure:8080
+                    http://localhost:2379  | ''                |
+                    http://127.1.2.3:2379  | ''                |
+                    http://[::1]:2379      | ''                |
+                    http://pd.test:2379    | *                 |
+                    http://pd.test:2379    | a, TEST           |
+                    http://pd.test:2379    | pd.test           |
+                    http://pd.test:2379    | *.test            |
+                    http://pd.test:2379    | .pd.test          | plain:80
+                    http://pd.test:2379    | d.test            | plain:80
+                    http://pd.test:2379    | pd.test:2379      |
+                    http://pd.test:2379    | pd.test:80        | plain:80
+                    http://10.1.2.3:2379   | 10.1.2.3          |
+                    http://10.1.2.3:2379   | 10.0.0.0/15       |
+                    http://10.1.2.3:2379   | 10.0.0.0/16,.2.3  | plain:80
+                    http://[fd00::1]:2379  | fd00::/8          |
+                    http://[fd00::1]:2379  | [fd00:0::1]:2379  |
+                    """)
     void theVariablesChooseTheProxyAsInGo(String url, String noProxy, String expected) {
         ProxyServer proxy =
                 ProxyRules.proxyFor(

@@ -26,23 +26,23 @@ class ClusterToleranceTest {
             delimiter = '|',
             quoteCharacter = '"',
             textBlock =
-                    """
-            zone | a b c d e   | | survives any 2 zones
-            zone | a b c       | | survives any 1 zone
-            zone | a a b b c   | | survives any 1 zone
-            zone | a b c aL aL | | survives any 1 zone
-            zone | a A b       | zone | PD loses its quorum without zone a (pd1, pd2)
-            zone | a a b c     | zone | PD loses its quorum without zone a (pd1, pd2)
-            zone | a b cD      | zone | PD loses its quorum without zone a (pd1) or zone b (pd2)
-            zone | a bD cD     | | survives any 2 zones; PD's quorum is not checked: pdctl sees \
-            too few healthy members
-            zone | a b -       | | survives any 1 zone; PD members not counted, as they publish \
-            no zone label: pd3
-            rack | a/r b/r c/r | | survives any 1 rack
-            rack | a/r b/r -   | | survives any 1 rack; PD members not counted, as they publish \
-            no rack label: pd3
-            rack | a/r a/r c/r | rack | PD loses its quorum without rack a/r (pd1, pd2)
-            """)
+"""
+zone | a b c d e   | | survives any 2 zones
+zone | a b c       | | survives any 1 zone
+zone | a a b b c   | | survives any 1 zone
+zone | a b c aL aL | | survives any 1 zone
+zone | a A b       | zone | PD loses its quorum without zone a (pd1, pd2)
+zone | a a b c     | zone | PD loses its quorum without zone a (pd1, pd2)
+zone | a b cD      | zone | PD loses its quorum without zone a (pd1) or zone b (pd2)
+zone | a bD cD     | | survives any 2 zones; PD's quorum is not checked: pdctl sees \
+too few healthy members
+zone | a b -       | | survives any 1 zone; PD members not counted, as they publish \
+no zone label: pd3
+rack | a/r b/r c/r | | survives any 1 rack
+rack | a/r b/r -   | | survives any 1 rack; PD members not counted, as they publish \
+no rack label: pd3
+rack | a/r a/r c/r | rack | PD loses its quorum without rack a/r (pd1, pd2)
+""")
     void countsTheVotersByTheirLabels(
             String key, String members, String limitedAt, String summary) {
         Map<Member, StoreInfo> locations = new LinkedHashMap<>();

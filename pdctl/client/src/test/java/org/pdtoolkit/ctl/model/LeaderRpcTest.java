@@ -25,10 +25,10 @@ import org.pdtoolkit.ctl.client.Transport;
 class LeaderRpcTest {
     private static final String MEMBERS =
             """
-    {"header": {"cluster_id": 1}, "leader": {"name": "a"}, "members": [
-      {"name": "a", "client_urls": ["http://a:1"]},
-      {"name": "b", "client_urls": ["http://b:1"]}]}
-    """;
+            {"header": {"cluster_id": 1}, "leader": {"name": "a"}, "members": [
+              {"name": "a", "client_urls": ["http://a:1"]},
+              {"name": "b", "client_urls": ["http://b:1"]}]}
+            """;
 
     /** A cluster of which only one address takes gRPC calls. */
     private record Network(String reachable, List<String> calls) implements Transport {

@@ -29,26 +29,26 @@ class KeyNameTest {
      */
     private static final String VALUES =
             """
-        8|0|20|0|binary|-7|037FFFFFFFFFFFFFF9
-        8|32|20|0|binary|13835058055282163712|04C000000000000000
-        13|32|4|0|binary|2026|0380000000000007EA
-        4|0|12|0|binary|0.1|05BFB99999A0000000
-        5|0|22|0|binary|-1.5|054007FFFFFFFFFFFF
-        10|0|10|0|binary|'2026-06-01'|0419BA020000000000
-        12|0|23|3|binary|'2026-06-01 01:00:02.500'|0419BA02100207A120
-        7|0|19|0|binary|'2026-06-01 00:00:00+00:00'|0419BA020000000000
-        11|0|10|0|binary|'-00:00:01'|077FFFFFFFC4653600
-        246|0|14|4|binary|1234567890.1234|060E04810DFB38D204D2
-        246|0|14|4|binary|-1234567890.1234|060E047EF204C72DFB2D
-        247|0|1|0|utf8mb4_bin|'b'|040000000000000002
-        248|0|3|0|utf8mb4_bin|'a,b'|040000000000000003
-        15|0|9|0|utf8mb4_bin|'订单'|01E8AEA2E58D950000FD
-        15|0|9|0|utf8mb4_bin|'\\',)\\\\'|01272C295C00000000FB
-        15|0|9|0|utf8mb4_bin|0x1B5B324A|011B5B324A00000000FB
-        254|0|2|0|binary|0xFF00|01FF00000000000000F9
-        15|0|9|0|utf8mb4_general_ci|sortkey:'AB'|010041004200000000FB
-        15|0|9|0|utf8mb4_unicode_ci|sortkey:0x0E33|010E33000000000000F9
-        """;
+            8|0|20|0|binary|-7|037FFFFFFFFFFFFFF9
+            8|32|20|0|binary|13835058055282163712|04C000000000000000
+            13|32|4|0|binary|2026|0380000000000007EA
+            4|0|12|0|binary|0.1|05BFB99999A0000000
+            5|0|22|0|binary|-1.5|054007FFFFFFFFFFFF
+            10|0|10|0|binary|'2026-06-01'|0419BA020000000000
+            12|0|23|3|binary|'2026-06-01 01:00:02.500'|0419BA02100207A120
+            7|0|19|0|binary|'2026-06-01 00:00:00+00:00'|0419BA020000000000
+            11|0|10|0|binary|'-00:00:01'|077FFFFFFFC4653600
+            246|0|14|4|binary|1234567890.1234|060E04810DFB38D204D2
+            246|0|14|4|binary|-1234567890.1234|060E047EF204C72DFB2D
+            247|0|1|0|utf8mb4_bin|'b'|040000000000000002
+            248|0|3|0|utf8mb4_bin|'a,b'|040000000000000003
+            15|0|9|0|utf8mb4_bin|'订单'|01E8AEA2E58D950000FD
+            15|0|9|0|utf8mb4_bin|'\\',)\\\\'|01272C295C00000000FB
+            15|0|9|0|utf8mb4_bin|0x1B5B324A|011B5B324A00000000FB
+            254|0|2|0|binary|0xFF00|01FF00000000000000F9
+            15|0|9|0|utf8mb4_general_ci|sortkey:'AB'|010041004200000000FB
+            15|0|9|0|utf8mb4_unicode_ci|sortkey:0x0E33|010E33000000000000F9
+            """;
 
     private static final List<String[]> SAMPLES =
             VALUES.lines().map(line -> line.split("\\|", -1)).toList();
@@ -88,19 +88,19 @@ class KeyNameTest {
             delimiter = ';',
             quoteCharacter = '"',
             textBlock =
-                    """
-        7|0|19|0|binary;             0; '2026-06-01 07:00:00+08:00'; '2026-05-31 23:00:00+00:00'
-        7|0|19|0|binary;             0; '2026-06-01 07:00:00';
-        12|0|19|0|binary;            0; '2026-13-01';
-        246|0|5|2|binary;            0; 1.5;      1.50
-        246|0|5|2|binary;            0; 1.505;
-        246|0|5|2|binary;            0; 1000;
-        8|32|20|0|binary;            0; -1;
-        15|0|9|0|utf8mb4_bin;        3; '订单 ab'; '订单'
-        15|0|9|0|utf8mb4_bin;        0; 7;
-        254|0|2|0|binary;            0; 'a';      0x6100
-        15|0|9|0|utf8mb4_general_ci; 0; 'ab';
-        """)
+"""
+7|0|19|0|binary;             0; '2026-06-01 07:00:00+08:00'; '2026-05-31 23:00:00+00:00'
+7|0|19|0|binary;             0; '2026-06-01 07:00:00';
+12|0|19|0|binary;            0; '2026-13-01';
+246|0|5|2|binary;            0; 1.5;      1.50
+246|0|5|2|binary;            0; 1.505;
+246|0|5|2|binary;            0; 1000;
+8|32|20|0|binary;            0; -1;
+15|0|9|0|utf8mb4_bin;        3; '订单 ab'; '订单'
+15|0|9|0|utf8mb4_bin;        0; 7;
+254|0|2|0|binary;            0; 'a';      0x6100
+15|0|9|0|utf8mb4_general_ci; 0; 'ab';
+""")
     void aTypedValueIsStoredAsByTidbOrRefused(
             String type, int prefix, String typed, String stored) {
         KeyColumn column = column(type.split("\\|", -1), prefix);

@@ -47,13 +47,10 @@ class TableRangesTest {
         assertEquals(own.size(), usage.regions(), seed);
         assertEquals(
                 own.stream()
-                        .filter(
-                                run ->
-                                        run.span().overlaps(TableKeys.META)
-                                                || all.stream()
-                                                                .filter(other -> holds(run, other))
-                                                                .count()
-                                                        > 1)
+                        .filter(run ->
+                                run.span().overlaps(TableKeys.META)
+                                        || all.stream().filter(other -> holds(run, other)).count()
+                                                > 1)
                         .count(),
                 usage.shared(),
                 seed);
@@ -95,19 +92,17 @@ class TableRangesTest {
                             .start());
         }
         return keys.stream()
-                .map(
-                        key ->
-                                new RegionRun(
-                                        new KeySpan(
-                                                key,
-                                                Objects.requireNonNullElse(
-                                                        keys.higher(key), Bytes.EMPTY)),
-                                        1,
-                                        0,
-                                        1,
-                                        0,
-                                        0,
-                                        0))
+                .map(key ->
+                        new RegionRun(
+                                new KeySpan(
+                                        key,
+                                        Objects.requireNonNullElse(keys.higher(key), Bytes.EMPTY)),
+                                1,
+                                0,
+                                1,
+                                0,
+                                0,
+                                0))
                 .toList();
     }
 }

@@ -161,16 +161,15 @@ public final class AuditCommand {
             String name = key.toString();
             if (name.equals("ranges")) {
                 Json.list(record, name)
-                        .forEach(
-                                range ->
-                                        rows.add(
-                                                List.of(
-                                                        "range",
-                                                        "["
-                                                                + Json.text(range, "start_key")
-                                                                + ", "
-                                                                + Json.text(range, "end_key")
-                                                                + ")")));
+                        .forEach(range ->
+                                rows.add(
+                                        List.of(
+                                                "range",
+                                                "["
+                                                        + Json.text(range, "start_key")
+                                                        + ", "
+                                                        + Json.text(range, "end_key")
+                                                        + ")")));
             } else if (Json.field(record, name) instanceof List<?> changes) {
                 changes.forEach(change -> rows.add(List.of("changed", AuditEvents.change(change))));
             } else if (!name.equals("previous_hash") && !Json.text(record, name).isEmpty()) {

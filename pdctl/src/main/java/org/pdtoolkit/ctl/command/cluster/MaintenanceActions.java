@@ -105,16 +105,15 @@ final class MaintenanceActions {
         return values.stream()
                 .filter(call.argument(0)::equalsIgnoreCase)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                CtlException.usage(
-                                        "'"
-                                                + call.argument(0)
-                                                + "' is not "
-                                                + what
-                                                + "; expected one of "
-                                                + String.join(", ", values),
-                                        "'pdctl doctor' shows which applies"));
+                .orElseThrow(() ->
+                        CtlException.usage(
+                                "'"
+                                        + call.argument(0)
+                                        + "' is not "
+                                        + what
+                                        + "; expected one of "
+                                        + String.join(", ", values),
+                                "'pdctl doctor' shows which applies"));
     }
 
     private static void clearMarker(Invocation call) {
@@ -130,12 +129,11 @@ final class MaintenanceActions {
 
     private static MemberStates.Member raftLeader(MemberStates states, String what) {
         return states.raftLeader()
-                .orElseThrow(
-                        () ->
-                                new CtlException(
-                                        ExitCode.NO_LEADER,
-                                        "cannot " + what + ": no reachable member is the leader",
-                                        "run 'pdctl doctor'"));
+                .orElseThrow(() ->
+                        new CtlException(
+                                ExitCode.NO_LEADER,
+                                "cannot " + what + ": no reachable member is the leader",
+                                "run 'pdctl doctor'"));
     }
 
     private static GrpcCall callsTo(MemberStates.Member member, Connection connection) {
@@ -214,12 +212,11 @@ final class MaintenanceActions {
         }
         states.members().stream()
                 .filter(member -> !order.contains(member))
-                .forEach(
-                        member ->
-                                call.note(
-                                        member.label()
-                                                + " is not defragmented: it is a learner or"
-                                                + " unreachable"));
+                .forEach(member ->
+                        call.note(
+                                member.label()
+                                        + " is not defragmented: it is a learner or"
+                                        + " unreachable"));
         call.success(Map.of());
     }
 

@@ -111,12 +111,11 @@ final class ConfigChange {
     }
 
     private static void post(Invocation call, String key, Object value) {
-        call.predict(
-                () ->
-                        SettingValues.find(settings(call, ApiCommands.CONFIG), key)
-                                .map(now -> new Effect(now.path(), now.value(), value))
-                                .stream()
-                                .toList());
+        call.predict(() ->
+                SettingValues.find(settings(call, ApiCommands.CONFIG), key)
+                        .map(now -> new Effect(now.path(), now.value(), value))
+                        .stream()
+                        .toList());
         WriteResults.send(call, CHANGE, ApiCommands.CONFIG, Map.of(key, value));
     }
 

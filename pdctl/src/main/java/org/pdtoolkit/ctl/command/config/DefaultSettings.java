@@ -40,14 +40,13 @@ final class DefaultSettings {
         reported.put(Setting.MAX_MERGE_REGION_KEYS.path(), 0);
         reported.put(Setting.REJECT_LEADER_LABELS.path(), List.of());
         live.settings()
-                .forEach(
-                        (path, current) -> {
-                            Object value = reported.get(path);
-                            Object parsed = ValueType.of(path, current).parse(value);
-                            if (reported.containsKey(path)) {
-                                defaults.put(path, parsed == null ? value : parsed);
-                            }
-                        });
+                .forEach((path, current) -> {
+                    Object value = reported.get(path);
+                    Object parsed = ValueType.of(path, current).parse(value);
+                    if (reported.containsKey(path)) {
+                        defaults.put(path, parsed == null ? value : parsed);
+                    }
+                });
     }
 
     static CommandNode show() {
@@ -85,18 +84,17 @@ final class DefaultSettings {
         DefaultSettings settings = new DefaultSettings(call);
         List<Object> items = new ArrayList<>();
         List<List<String>> rows = new ArrayList<>();
-        settings.defaults.forEach(
-                (path, usual) -> {
-                    Object value = settings.live.value(path);
-                    if (!Objects.equals(value, usual)) {
-                        Map<String, Object> item = new LinkedHashMap<>();
-                        item.put("name", path);
-                        item.put("value", text(value));
-                        item.put("default", text(usual));
-                        items.add(item);
-                        rows.add(List.of(path, text(value), text(usual)));
-                    }
-                });
+        settings.defaults.forEach((path, usual) -> {
+            Object value = settings.live.value(path);
+            if (!Objects.equals(value, usual)) {
+                Map<String, Object> item = new LinkedHashMap<>();
+                item.put("name", path);
+                item.put("value", text(value));
+                item.put("default", text(usual));
+                items.add(item);
+                rows.add(List.of(path, text(value), text(usual)));
+            }
+        });
         call.show(
                 new TabularResponse(
                         Json.pretty(items),
@@ -136,16 +134,13 @@ final class DefaultSettings {
         defaults.forEach((path, value) -> known.add(new SettingValues.Setting(path, value)));
         return SettingValues.find(known, key)
                 .map(SettingValues.Setting::path)
-                .orElseThrow(
-                        () ->
-                                ConfigChange.withSuggestion(
-                                        new CtlException(
-                                                ExitCode.FAILED,
-                                                "unknown setting '"
-                                                        + key
-                                                        + "', or one without a default",
-                                                ""),
-                                        known,
-                                        key));
+                .orElseThrow(() ->
+                        ConfigChange.withSuggestion(
+                                new CtlException(
+                                        ExitCode.FAILED,
+                                        "unknown setting '" + key + "', or one without a default",
+                                        ""),
+                                known,
+                                key));
     }
 }

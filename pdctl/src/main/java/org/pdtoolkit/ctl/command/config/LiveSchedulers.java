@@ -121,14 +121,12 @@ final class LiveSchedulers {
         if (shown instanceof List<?>) {
             settings.put(ROLES, shown);
         } else if (shown instanceof Map<?, ?> fields) {
-            fields.forEach(
-                    (key, value) -> {
-                        boolean scalar =
-                                value != null && !(value instanceof Map || value instanceof List);
-                        if (scalar || key.toString().matches("roles|.*-priorities")) {
-                            settings.put(key.toString(), value);
-                        }
-                    });
+            fields.forEach((key, value) -> {
+                boolean scalar = value != null && !(value instanceof Map || value instanceof List);
+                if (scalar || key.toString().matches("roles|.*-priorities")) {
+                    settings.put(key.toString(), value);
+                }
+            });
             settings.keySet().removeAll(NOT_SETTINGS);
         }
         if (name.equals(HOT)) {

@@ -376,24 +376,22 @@ final class PlacementChanges {
         }
         List<Change> changes = new ArrayList<>();
         Set<String> touched = new TreeSet<>(groupEdits.keySet());
-        groupEdits.forEach(
-                (id, group) ->
-                        changes.add(
-                                new Change(
-                                        "rule group " + id,
-                                        current.group(id) == null ? null : json(current.group(id)),
-                                        after.group(id) == null ? null : json(group),
-                                        groupSources.getOrDefault(id, section))));
-        edits.forEach(
-                (key, rule) -> {
-                    touched.add(key.groupId());
-                    changes.add(
-                            new Change(
-                                    name(key),
-                                    ManagedRules.fields(current.get(key.groupId(), key.id())),
-                                    ManagedRules.fields(rule),
-                                    ruleSources.getOrDefault(key, section)));
-                });
+        groupEdits.forEach((id, group) ->
+                changes.add(
+                        new Change(
+                                "rule group " + id,
+                                current.group(id) == null ? null : json(current.group(id)),
+                                after.group(id) == null ? null : json(group),
+                                groupSources.getOrDefault(id, section))));
+        edits.forEach((key, rule) -> {
+            touched.add(key.groupId());
+            changes.add(
+                    new Change(
+                            name(key),
+                            ManagedRules.fields(current.get(key.groupId(), key.id())),
+                            ManagedRules.fields(rule),
+                            ruleSources.getOrDefault(key, section)));
+        });
         List<Object> body = new ArrayList<>();
         if (groupEdits.isEmpty()) {
             for (Rule.Key key : edits.keySet()) {

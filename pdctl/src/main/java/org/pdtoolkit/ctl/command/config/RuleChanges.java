@@ -73,11 +73,10 @@ final class RuleChanges {
             after.put(key, comparable(rule));
         } else if (Boolean.TRUE.equals(rule.get("delete_by_id_prefix"))) {
             after.keySet()
-                    .removeIf(
-                            one ->
-                                    one.group().equals(key.group())
-                                            && one.rule() != null
-                                            && one.rule().startsWith(key.rule()));
+                    .removeIf(one ->
+                            one.group().equals(key.group())
+                                    && one.rule() != null
+                                    && one.rule().startsWith(key.rule()));
         } else {
             after.remove(key);
         }
@@ -111,37 +110,31 @@ final class RuleChanges {
             return tree;
         }
         Map<Object, Object> fields = new LinkedHashMap<>();
-        map.forEach(
-                (name, value) -> {
-                    if (value != null
-                            && !DEFAULTS.contains(value)
-                            && !NOT_COMPARED.contains(name.toString())) {
-                        boolean hex = name.equals("start_key") || name.equals("end_key");
-                        fields.put(
-                                name,
-                                hex
-                                        ? value.toString().toLowerCase(Locale.ROOT)
-                                        : comparable(value));
-                    }
-                });
+        map.forEach((name, value) -> {
+            if (value != null
+                    && !DEFAULTS.contains(value)
+                    && !NOT_COMPARED.contains(name.toString())) {
+                boolean hex = name.equals("start_key") || name.equals("end_key");
+                fields.put(
+                        name, hex ? value.toString().toLowerCase(Locale.ROOT) : comparable(value));
+            }
+        });
         return fields;
     }
 
     /** Returns the changes, deletions first. */
     private List<Effect> effects() {
         List<Effect> effects = new ArrayList<>();
-        before.forEach(
-                (key, old) -> {
-                    if (!after.containsKey(key)) {
-                        effects.add(new Effect(key.name(), old, null));
-                    }
-                });
-        after.forEach(
-                (key, next) -> {
-                    if (known && !next.equals(before.get(key))) {
-                        effects.add(new Effect(key.name(), before.get(key), next));
-                    }
-                });
+        before.forEach((key, old) -> {
+            if (!after.containsKey(key)) {
+                effects.add(new Effect(key.name(), old, null));
+            }
+        });
+        after.forEach((key, next) -> {
+            if (known && !next.equals(before.get(key))) {
+                effects.add(new Effect(key.name(), before.get(key), next));
+            }
+        });
         return effects;
     }
 

@@ -94,16 +94,15 @@ final class SchedulerChanges {
             String name, Map<String, Value> named, Map<String, Object> current, boolean running) {
         Map<String, Object> body = new TreeMap<>();
         List<Change> changes = new ArrayList<>();
-        named.forEach(
-                (key, source) -> {
-                    Object value = file.typed(source, key, ValueType.of(key, current.get(key)));
-                    Object before = running ? ValueType.canonical(key, current.get(key)) : null;
-                    if (value != null && !live.schedulers().inEffect(key, value).equals(before)) {
-                        body.put(key, ValueType.encode(value, current.get(key)));
-                        check(name, key, body.get(key), source);
-                        changes.add(new Change(name + "." + key, before, value, source));
-                    }
-                });
+        named.forEach((key, source) -> {
+            Object value = file.typed(source, key, ValueType.of(key, current.get(key)));
+            Object before = running ? ValueType.canonical(key, current.get(key)) : null;
+            if (value != null && !live.schedulers().inEffect(key, value).equals(before)) {
+                body.put(key, ValueType.encode(value, current.get(key)));
+                check(name, key, body.get(key), source);
+                changes.add(new Change(name + "." + key, before, value, source));
+            }
+        });
         boolean roles = body.containsKey(LiveSchedulers.ROLES);
         plan.post(
                 running ? Stage.SETTINGS : Stage.START_SCHEDULERS,

@@ -49,18 +49,16 @@ final class SettingChanges {
         this.live = live;
         this.plan = plan;
         file.root()
-                .forEach(
-                        (name, value) -> {
-                            if (!SettingsFile.OWN_KEYS.contains(name)) {
-                                read(name, value);
-                            }
-                        });
-        named.forEach(
-                (path, value) -> {
-                    if (!value.equals(live.value(path))) {
-                        changed.add(path);
+                .forEach((name, value) -> {
+                    if (!SettingsFile.OWN_KEYS.contains(name)) {
+                        read(name, value);
                     }
                 });
+        named.forEach((path, value) -> {
+            if (!value.equals(live.value(path))) {
+                changed.add(path);
+            }
+        });
         compareMergeKeys();
         changed.forEach(this::check);
         checkTogether();

@@ -41,18 +41,16 @@ final class SettingValues {
         return !choices(key).isEmpty();
     }
 
-    /** Returns the valid values of a setting, if they are few. PD stores any string in some. */
     /** Returns the completion candidates for a setting: its choices, or else its default. */
     static List<String> examples(String key) {
         return named(name(key))
-                .map(
-                        setting ->
-                                switch (setting.kind()) {
-                                    case SWITCH -> List.of("true", "false");
-                                    case COUNT, RATIO -> List.of(setting.defaultValue().toString());
-                                    case DURATION -> List.of("30s", "10m", "1h");
-                                    case TEXT, WORDS -> setting.choices();
-                                })
+                .map(setting ->
+                        switch (setting.kind()) {
+                            case SWITCH -> List.of("true", "false");
+                            case COUNT, RATIO -> List.of(setting.defaultValue().toString());
+                            case DURATION -> List.of("30s", "10m", "1h");
+                            case TEXT, WORDS -> setting.choices();
+                        })
                 .orElse(List.of());
     }
 
@@ -101,11 +99,10 @@ final class SettingValues {
     static List<Setting> flatten(String prefix, Object config) {
         List<Setting> settings = new ArrayList<>();
         if (config instanceof Map<?, ?> section) {
-            section.forEach(
-                    (name, value) -> {
-                        settings.add(new Setting(prefix + name, value));
-                        settings.addAll(flatten(prefix + name + ".", value));
-                    });
+            section.forEach((name, value) -> {
+                settings.add(new Setting(prefix + name, value));
+                settings.addAll(flatten(prefix + name + ".", value));
+            });
         }
         return settings;
     }
@@ -114,16 +111,14 @@ final class SettingValues {
     static Map<String, Object> nest(Map<String, Object> settings) {
         Map<String, Object> tree = new TreeMap<>();
         Map<String, Map<String, Object>> sections = new TreeMap<>();
-        settings.forEach(
-                (path, value) -> {
-                    String[] parts = path.split("\\.", 2);
-                    if (parts.length == 1) {
-                        tree.put(path, value);
-                    } else {
-                        sections.computeIfAbsent(parts[0], name -> new TreeMap<>())
-                                .put(parts[1], value);
-                    }
-                });
+        settings.forEach((path, value) -> {
+            String[] parts = path.split("\\.", 2);
+            if (parts.length == 1) {
+                tree.put(path, value);
+            } else {
+                sections.computeIfAbsent(parts[0], name -> new TreeMap<>()).put(parts[1], value);
+            }
+        });
         sections.forEach((name, section) -> tree.put(name, nest(section)));
         return tree;
     }
@@ -131,11 +126,10 @@ final class SettingValues {
     /** Returns the setting that PD selects for a key, which may omit the section. */
     static Optional<Setting> find(List<Setting> settings, String key) {
         return settings.stream()
-                .filter(
-                        one ->
-                                key.contains(".")
-                                        ? one.path().equalsIgnoreCase(key)
-                                        : name(one.path()).equals(key))
+                .filter(one ->
+                        key.contains(".")
+                                ? one.path().equalsIgnoreCase(key)
+                                : name(one.path()).equals(key))
                 .findFirst();
     }
 

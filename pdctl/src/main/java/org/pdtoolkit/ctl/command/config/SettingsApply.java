@@ -78,12 +78,11 @@ final class SettingsApply {
             for (Change change : step.changes()) {
                 temporary
                         .find(change.effect().name())
-                        .ifPresent(
-                                entry ->
-                                        plan.obstacle(
-                                                change.source(),
-                                                "PD rejects a change while " + entry.describe(),
-                                                "wait, or run '" + entry.clearCommand() + "'"));
+                        .ifPresent(entry ->
+                                plan.obstacle(
+                                        change.source(),
+                                        "PD rejects a change while " + entry.describe(),
+                                        "wait, or run '" + entry.clearCommand() + "'"));
             }
         }
         List<CtlException> obstacles = plan.obstacles();

@@ -146,10 +146,8 @@ final class SettingsCommands {
         List<String> notes =
                 temporary.failure() == null
                         ? temporary.entries().stream()
-                                .map(
-                                        entry ->
-                                                entry.describe()
-                                                        + "; that overrides the stored value")
+                                .map(entry ->
+                                        entry.describe() + "; that overrides the stored value")
                                 .toList()
                         : List.of("not checked: " + temporary.failure().getMessage());
         note(call, notes);

@@ -114,12 +114,11 @@ final class SettingsExport implements View {
         SchedulerType.DEFAULTS.forEach(type -> all.put(type.text(), false));
         live.schedulers()
                 .running()
-                .forEach(
-                        (name, shown) -> {
-                            Map<String, Object> settings = new TreeMap<>(shown);
-                            settings.replaceAll(ValueType::canonical);
-                            all.put(name, settings.isEmpty() ? Boolean.TRUE : settings);
-                        });
+                .forEach((name, shown) -> {
+                    Map<String, Object> settings = new TreeMap<>(shown);
+                    settings.replaceAll(ValueType::canonical);
+                    all.put(name, settings.isEmpty() ? Boolean.TRUE : settings);
+                });
         return all;
     }
 
@@ -146,10 +145,8 @@ final class SettingsExport implements View {
     @Override
     public String raw() {
         List<String> sections = new ArrayList<>();
-        tree.forEach(
-                (key, value) ->
-                        sections.add(
-                                COMMENTS.getOrDefault(key, "") + Yaml.text(Map.of(key, value))));
+        tree.forEach((key, value) ->
+                sections.add(COMMENTS.getOrDefault(key, "") + Yaml.text(Map.of(key, value))));
         return String.join("\n", sections);
     }
 

@@ -67,19 +67,18 @@ final class SettingsFile {
     /** Like {@link #fields(Value, String)}, but reports and omits unknown fields. */
     Map<String, Value> fields(Value value, String subject, Collection<String> known) {
         Map<String, Value> fields = fields(value, subject);
-        fields.forEach(
-                (name, field) -> {
-                    if (!known.contains(name)) {
-                        String meant = ClosestMatch.to(name, known);
-                        String all = String.join(", ", new TreeSet<>(known));
-                        mistake(
-                                field,
-                                "unknown key '" + name + "' in " + subject,
-                                meant.isEmpty()
-                                        ? known.isEmpty() ? "it has no keys" : "the keys are " + all
-                                        : "did you mean '" + meant + "'?");
-                    }
-                });
+        fields.forEach((name, field) -> {
+            if (!known.contains(name)) {
+                String meant = ClosestMatch.to(name, known);
+                String all = String.join(", ", new TreeSet<>(known));
+                mistake(
+                        field,
+                        "unknown key '" + name + "' in " + subject,
+                        meant.isEmpty()
+                                ? known.isEmpty() ? "it has no keys" : "the keys are " + all
+                                : "did you mean '" + meant + "'?");
+            }
+        });
         fields.keySet().retainAll(known);
         return fields;
     }

@@ -81,14 +81,13 @@ final class StoreChanges {
         Map<String, String> labels = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         labels.putAll(store.labels());
         edits.getOrDefault(store.id(), Map.of())
-                .forEach(
-                        (key, value) -> {
-                            if (!value.isEmpty()) {
-                                labels.put(key, value);
-                            } else if (removals || staysStrict()) {
-                                labels.remove(key);
-                            }
-                        });
+                .forEach((key, value) -> {
+                    if (!value.isEmpty()) {
+                        labels.put(key, value);
+                    } else if (removals || staysStrict()) {
+                        labels.remove(key);
+                    }
+                });
         return labels;
     }
 
@@ -173,45 +172,40 @@ final class StoreChanges {
         Map<String, Value> named = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         named.putAll(file.fields(section, "the labels of store " + store.id()));
         Map<String, String> edited = new TreeMap<>();
-        named.forEach(
-                (key, source) -> {
-                    Object value = file.typed(source, "label " + key, ValueType.TEXT);
-                    if (value != null && !value.equals(store.labels().getOrDefault(key, ""))) {
-                        checkLabel(key, value.toString(), source);
-                        edited.put(key, value.toString());
+        named.forEach((key, source) -> {
+            Object value = file.typed(source, "label " + key, ValueType.TEXT);
+            if (value != null && !value.equals(store.labels().getOrDefault(key, ""))) {
+                checkLabel(key, value.toString(), source);
+                edited.put(key, value.toString());
+            }
+        });
+        store.labels()
+                .forEach((key, value) -> {
+                    if (!named.containsKey(key)
+                            && !StoreStatus.RESERVED_LABELS.contains(key)
+                            && plan.prunes(labelName(store, key), value)) {
+                        edited.put(key, "");
                     }
                 });
-        store.labels()
-                .forEach(
-                        (key, value) -> {
-                            if (!named.containsKey(key)
-                                    && !StoreStatus.RESERVED_LABELS.contains(key)
-                                    && plan.prunes(labelName(store, key), value)) {
-                                edited.put(key, "");
-                            }
-                        });
         edits.put(store.id(), edited);
         Map<Stage, Map<String, String>> bodies = new TreeMap<>();
-        edited.forEach(
-                (key, value) -> {
-                    Stage usual = value.isEmpty() ? Stage.REMOVE_LABELS : Stage.LABELS;
-                    Stage stage = staysStrict() ? Stage.STRICT_LABELS : usual;
-                    bodies.computeIfAbsent(stage, unused -> new TreeMap<>()).put(key, value);
-                });
-        bodies.forEach(
-                (stage, body) -> {
-                    List<Change> changes = new ArrayList<>();
-                    body.forEach(
-                            (key, value) ->
-                                    changes.add(
-                                            new Change(
-                                                    labelName(store, key),
-                                                    store.labels().get(key),
-                                                    value.isEmpty() ? null : value,
-                                                    named.getOrDefault(key, section))));
-                    boolean independent = !live.isOn(Setting.STRICTLY_MATCH_LABEL);
-                    plan.post(stage, PATH + store.id() + "/label", body, changes, independent);
-                });
+        edited.forEach((key, value) -> {
+            Stage usual = value.isEmpty() ? Stage.REMOVE_LABELS : Stage.LABELS;
+            Stage stage = staysStrict() ? Stage.STRICT_LABELS : usual;
+            bodies.computeIfAbsent(stage, unused -> new TreeMap<>()).put(key, value);
+        });
+        bodies.forEach((stage, body) -> {
+            List<Change> changes = new ArrayList<>();
+            body.forEach((key, value) ->
+                    changes.add(
+                            new Change(
+                                    labelName(store, key),
+                                    store.labels().get(key),
+                                    value.isEmpty() ? null : value,
+                                    named.getOrDefault(key, section))));
+            boolean independent = !live.isOn(Setting.STRICTLY_MATCH_LABEL);
+            plan.post(stage, PATH + store.id() + "/label", body, changes, independent);
+        });
         if (!edited.isEmpty() && staysStrict() && !settings.changes(Setting.LOCATION_LABELS)) {
             checkStrictly(store, section);
         }

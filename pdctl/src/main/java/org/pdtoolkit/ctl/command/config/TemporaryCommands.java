@@ -85,12 +85,11 @@ final class TemporaryCommands {
     static CtlException explainRefusal(Invocation call, String key, CtlException refusal) {
         Optional<TemporarySettings.Entry> entry = TemporarySettings.read(call.client()).find(key);
         return refusal.withHint(
-                entry.map(
-                                one ->
-                                        one.describe()
-                                                + "; wait until then, or run '"
-                                                + one.clearCommand()
-                                                + "'")
+                entry.map(one ->
+                                one.describe()
+                                        + "; wait until then, or run '"
+                                        + one.clearCommand()
+                                        + "'")
                         .orElse("run 'pdctl config show temporary', or try again"));
     }
 
@@ -224,9 +223,7 @@ final class TemporaryCommands {
                 () -> TemporarySettings.read(client).entries(),
                 left ->
                         left.stream()
-                                .noneMatch(
-                                        one ->
-                                                names.contains(one.key())
-                                                        && imminent.test(one.expires())));
+                                .noneMatch(one ->
+                                        names.contains(one.key()) && imminent.test(one.expires())));
     }
 }

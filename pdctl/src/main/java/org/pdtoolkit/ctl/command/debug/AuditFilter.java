@@ -105,15 +105,14 @@ final class AuditFilter {
     private String proto(String body) {
         return PROTO_STRING
                 .matcher(body)
-                .replaceAll(
-                        found -> {
-                            String safe = requestValue(List.of(found.group(1)), found.group(2));
-                            return Matcher.quoteReplacement(found.group(1) + ": \"" + safe + '"');
-                        });
+                .replaceAll(found -> {
+                    String safe = requestValue(List.of(found.group(1)), found.group(2));
+                    return Matcher.quoteReplacement(found.group(1) + ": \"" + safe + '"');
+                });
     }
 
     private String requestValue(List<String> path, String value) {
-        String name = path.isEmpty() ? "" : path.get(path.size() - 1);
+        String name = path.isEmpty() ? "" : path.getLast();
         boolean known =
                 KNOWN_STRINGS.contains(name)
                         || sanitizer.isKeyField(name)
@@ -135,15 +134,14 @@ final class AuditFilter {
     private Object tree(List<String> path, Object value, JsonStrings.Policy policy) {
         if (value instanceof Map<?, ?> fields) {
             Map<Object, Object> safe = new LinkedHashMap<>();
-            fields.forEach(
-                    (name, child) -> {
-                        List<String> longer = new ArrayList<>(path);
-                        if (name.equals("value")) {
-                            longer.add(Json.text(fields, "key"));
-                        }
-                        longer.add(name.toString());
-                        safe.put(name, tree(longer, child, policy));
-                    });
+            fields.forEach((name, child) -> {
+                List<String> longer = new ArrayList<>(path);
+                if (name.equals("value")) {
+                    longer.add(Json.text(fields, "key"));
+                }
+                longer.add(name.toString());
+                safe.put(name, tree(longer, child, policy));
+            });
             return safe;
         }
         if (value instanceof List<?> items) {

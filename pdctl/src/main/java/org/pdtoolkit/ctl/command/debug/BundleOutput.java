@@ -49,11 +49,10 @@ final class BundleOutput {
     void redact() throws IOException {
         KeyRanks ranks = new KeyRanks(contents.spool(), SORT_BYTES);
         sanitizer =
-                new Sanitizer(
-                        key -> {
-                            ranks.add(key);
-                            return key;
-                        });
+                new Sanitizer(key -> {
+                    ranks.add(key);
+                    return key;
+                });
         discarding = true;
         write(new BundleWriter(OutputStream.nullOutputStream(), Instant.EPOCH, List.of(), true));
         discarding = false;

@@ -157,13 +157,10 @@ public final class DebugCommand {
             byReason.computeIfAbsent(part.why(), why -> new ArrayList<>()).add(part.what());
             parts.add(new TreeMap<>(Map.of("what", part.what(), "why", part.why())));
         }
-        byReason.forEach(
-                (why, what) -> {
-                    text.append("\nMissing: ").append(SafeText.oneLine(why)).append('\n');
-                    what.stream()
-                            .sorted()
-                            .forEach(one -> text.append("  " + SafeText.oneLine(one) + "\n"));
-                });
+        byReason.forEach((why, what) -> {
+            text.append("\nMissing: ").append(SafeText.oneLine(why)).append('\n');
+            what.stream().sorted().forEach(one -> text.append("  " + SafeText.oneLine(one) + "\n"));
+        });
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("file", target.toString());
         details.put("bytes", bytes);

@@ -75,7 +75,7 @@ final class JsonStrings {
                 expectsName = inObject();
             } else if ((next == '}' || next == ']') && !open.isEmpty()) {
                 if (inObject()) {
-                    path.remove(path.size() - 1);
+                    path.removeLast();
                 }
                 open.setLength(open.length() - 1);
                 expectsName = false;
@@ -112,7 +112,7 @@ final class JsonStrings {
             expectsName = false;
         } else {
             replacement = policy.apply(path, text);
-            if (inObject() && path.get(path.size() - 1).equals("key")) {
+            if (inObject() && path.getLast().equals("key")) {
                 labelKey = text;
             }
         }

@@ -143,7 +143,7 @@ final class Sanitizer {
         if (redacts() && (path.contains("args") || path.contains("args-payload"))) {
             return Secrets.HIDDEN;
         }
-        String name = path.isEmpty() ? "" : path.get(path.size() - 1);
+        String name = path.isEmpty() ? "" : path.getLast();
         return switch (field(name)) {
             case SECRET -> Secrets.HIDDEN;
             case KEY -> key(value);
@@ -211,11 +211,10 @@ final class Sanitizer {
     private String metric(String line) {
         return METRIC_LABEL
                 .matcher(line)
-                .replaceAll(
-                        label -> {
-                            String safe = value(List.of(label.group(1)), label.group(2));
-                            return Matcher.quoteReplacement(label.group(1) + "=\"" + safe + '"');
-                        });
+                .replaceAll(label -> {
+                    String safe = value(List.of(label.group(1)), label.group(2));
+                    return Matcher.quoteReplacement(label.group(1) + "=\"" + safe + '"');
+                });
     }
 
     /** Sanitizes a line of a thread dump or a goroutine dump. */

@@ -116,14 +116,13 @@ final class CertificateExpiryChecks {
         String named =
                 entries.stream()
                         .limit(CLIENTS_NAMED)
-                        .map(
-                                entry ->
-                                        "the certificate "
-                                                + entry.certificate().subject()
-                                                + " at "
-                                                + entry.users().iterator().next()
-                                                + (entry.users().size() > 1 ? " and elsewhere" : "")
-                                                + ending(entry.certificate()))
+                        .map(entry ->
+                                "the certificate "
+                                        + entry.certificate().subject()
+                                        + " at "
+                                        + entry.users().iterator().next()
+                                        + (entry.users().size() > 1 ? " and elsewhere" : "")
+                                        + ending(entry.certificate()))
                         .collect(Collectors.joining("; "));
         int more = entries.size() - CLIENTS_NAMED;
         report.warning(

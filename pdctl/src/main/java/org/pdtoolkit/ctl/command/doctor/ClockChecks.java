@@ -81,19 +81,17 @@ final class ClockChecks {
         all.sort(Comparator.comparingLong(Probe::offsetMillis));
         Probe median = all.get(all.size() / 2);
         List<Member> off = timed.stream().filter(member -> differ(member.probe(), median)).toList();
-        List<Member> wrong =
-                off.isEmpty() ? List.of(timed.get(0), timed.get(timed.size() - 1)) : off;
+        List<Member> wrong = off.isEmpty() ? List.of(timed.get(0), timed.getLast()) : off;
         String finding =
                 wrong.stream()
-                        .map(
-                                member ->
-                                        "the clock of "
-                                                + member.name()
-                                                + " is "
-                                                + offset(
-                                                        member.probe().offsetMillis()
-                                                                - median.offsetMillis())
-                                                + " the others")
+                        .map(member ->
+                                "the clock of "
+                                        + member.name()
+                                        + " is "
+                                        + offset(
+                                                member.probe().offsetMillis()
+                                                        - median.offsetMillis())
+                                        + " the others")
                         .collect(Collectors.joining("; "));
         List<String> steps =
                 wrong.stream()

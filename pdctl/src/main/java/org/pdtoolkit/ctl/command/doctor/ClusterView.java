@@ -123,10 +123,8 @@ final class ClusterView {
                         .count();
         return 2 * voting > states.voters().size()
                 && states.members().stream()
-                        .noneMatch(
-                                member ->
-                                        String.valueOf(member.status().errors())
-                                                .contains("CORRUPT"));
+                        .noneMatch(member ->
+                                String.valueOf(member.status().errors()).contains("CORRUPT"));
     }
 
     /** Avoids the timeouts of members that are known not to respond. */
@@ -290,12 +288,11 @@ final class ClusterView {
     Map<MemberStates.Member, Metrics> metrics() {
         Map<MemberStates.Member, Metrics> served = new LinkedHashMap<>();
         metricResponses()
-                .forEach(
-                        (member, response) -> {
-                            if (response.value() != null) {
-                                served.put(member, response.value());
-                            }
-                        });
+                .forEach((member, response) -> {
+                    if (response.value() != null) {
+                        served.put(member, response.value());
+                    }
+                });
         return served;
     }
 

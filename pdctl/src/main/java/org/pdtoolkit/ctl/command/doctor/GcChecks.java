@@ -111,11 +111,10 @@ final class GcChecks {
         return !isOld(point)
                 ? ""
                 : pace.lastAdvance(GcStates.NO_KEYSPACE, point)
-                        .map(
-                                at ->
-                                        " and advanced "
-                                                + Times.span(Duration.between(at, now))
-                                                + " ago, as with a long tidb_gc_life_time")
+                        .map(at ->
+                                " and advanced "
+                                        + Times.span(Duration.between(at, now))
+                                        + " ago, as with a long tidb_gc_life_time")
                         .orElse("");
     }
 
@@ -128,10 +127,8 @@ final class GcChecks {
         return isOld(ts)
                 && (points.isEmpty()
                         || !points.entrySet().stream()
-                                .allMatch(
-                                        point ->
-                                                pace.isAhead(
-                                                        ts, point.getKey(), point.getValue())));
+                                .allMatch(point ->
+                                        pace.isAhead(ts, point.getKey(), point.getValue())));
     }
 
     private void unified(SafePoints unified, long point, boolean globallyHeld) {

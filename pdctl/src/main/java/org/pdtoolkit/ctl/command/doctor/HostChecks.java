@@ -69,18 +69,17 @@ final class HostChecks {
 
     private void metrics() {
         cluster.metricResponses()
-                .forEach(
-                        (member, reply) -> {
-                            if (reply.failure() != null) {
-                                report.warning(
-                                        "metrics",
-                                        "the disk, quota and swap of "
-                                                + member.name()
-                                                + " were not checked: "
-                                                + reply.failure().getMessage(),
-                                        "allow this client to read /metrics");
-                            }
-                        });
+                .forEach((member, reply) -> {
+                    if (reply.failure() != null) {
+                        report.warning(
+                                "metrics",
+                                "the disk, quota and swap of "
+                                        + member.name()
+                                        + " were not checked: "
+                                        + reply.failure().getMessage(),
+                                "allow this client to read /metrics");
+                    }
+                });
         if (cluster.metrics().size() < cluster.metricResponses().size()) {
             report.blockedBy("metrics", List.of(DISK, "swap", HEAP, PAUSES, "data-dir", "quota"));
         }
@@ -126,24 +125,23 @@ final class HostChecks {
 
     private void pauses() {
         cluster.metrics()
-                .forEach(
-                        (member, metrics) -> {
-                            if (p99(metrics, GC_PAUSE) > LONG_PAUSE_SECONDS) {
-                                report.warning(
-                                        PAUSES,
-                                        member.name()
-                                                + ": more than 1% of the garbage"
-                                                + " collections since its start"
-                                                + " have stopped it for over "
-                                                + Math.round(LONG_PAUSE_SECONDS * MILLIS)
-                                                + " ms",
-                                        "give "
-                                                + member.name()
-                                                + " more heap with PD_NODE_HEAP, or more CPU,"
-                                                + " and remove any collector from"
-                                                + " PD_NODE_JAVA_OPTS");
-                            }
-                        });
+                .forEach((member, metrics) -> {
+                    if (p99(metrics, GC_PAUSE) > LONG_PAUSE_SECONDS) {
+                        report.warning(
+                                PAUSES,
+                                member.name()
+                                        + ": more than 1% of the garbage"
+                                        + " collections since its start"
+                                        + " have stopped it for over "
+                                        + Math.round(LONG_PAUSE_SECONDS * MILLIS)
+                                        + " ms",
+                                "give "
+                                        + member.name()
+                                        + " more heap with PD_NODE_HEAP, or more CPU,"
+                                        + " and remove any collector from"
+                                        + " PD_NODE_JAVA_OPTS");
+                    }
+                });
     }
 
     private void heap() {

@@ -295,22 +295,19 @@ final class MembershipChecks {
         states.voters().stream()
                 .filter(member -> assessment(member).healthy())
                 .filter(member -> !explained.contains(member.name()))
-                .filter(
-                        member ->
-                                members.priorityOf(member.name())
-                                        > members.priorityOf(members.leader()))
+                .filter(member ->
+                        members.priorityOf(member.name()) > members.priorityOf(members.leader()))
                 .max(Comparator.comparingLong(member -> members.priorityOf(member.name())))
-                .ifPresent(
-                        member ->
-                                report.warning(
-                                        "priorities",
-                                        member.name()
-                                                + " has a higher leader priority, but "
-                                                + members.leader()
-                                                + " is the leader",
-                                        "PD transfers the leadership within a minute; to"
-                                                + " do it now, or to see why it fails",
-                                        commands.pdctl("member leader transfer", member.name())));
+                .ifPresent(member ->
+                        report.warning(
+                                "priorities",
+                                member.name()
+                                        + " has a higher leader priority, but "
+                                        + members.leader()
+                                        + " is the leader",
+                                "PD transfers the leadership within a minute; to"
+                                        + " do it now, or to see why it fails",
+                                commands.pdctl("member leader transfer", member.name())));
     }
 
     /** Reports the preferred members that the leader does not hand over to, and returns them. */

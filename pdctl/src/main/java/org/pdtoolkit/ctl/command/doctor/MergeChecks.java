@@ -72,10 +72,8 @@ final class MergeChecks {
     private void add(List<?> findings) {
         List<?> lasting =
                 findings.stream()
-                        .filter(
-                                one ->
-                                        List.of("no-merge", "halted")
-                                                .contains(Json.text(one, "cause")))
+                        .filter(one ->
+                                List.of("no-merge", "halted").contains(Json.text(one, "cause")))
                         .toList();
         for (Object finding : lasting) {
             String step = Json.text(finding, "next_step");

@@ -167,13 +167,12 @@ final class RegionChecks {
                         RegionFilter.ofChecks(Set.of(PlacementCheck.NAME)),
                         false)
                 .read(KeySpan.ALL, RegionMeasure.SIZE, RegionSample.IDS_MAX)
-                .map(
-                        page ->
-                                new RegionSample(
-                                        page.matched(),
-                                        page.regions().stream()
-                                                .map(listed -> listed.region().id())
-                                                .toList()));
+                .map(page ->
+                        new RegionSample(
+                                page.matched(),
+                                page.regions().stream()
+                                        .map(listed -> listed.region().id())
+                                        .toList()));
     }
 
     /** Returns the regions with pending peers, unless moves explain them or they soon catch up. */

@@ -66,11 +66,10 @@ final class SchedulingChecks {
             warn(
                     SchedulingBlock.of(pause),
                     LabelPurpose.attributesOf(pause.name())
-                            .map(
-                                    table ->
-                                            "change the attributes of "
-                                                    + table
-                                                    + " in SQL (ALTER TABLE ... ATTRIBUTES)")
+                            .map(table ->
+                                    "change the attributes of "
+                                            + table
+                                            + " in SQL (ALTER TABLE ... ATTRIBUTES)")
                             .orElse(
                                     "delete the rule with DELETE "
                                             + API
@@ -126,7 +125,7 @@ final class SchedulingChecks {
                         "the state of unsafe recovery", "admin/unsafe/remove-failed-stores/show");
         String last =
                 stages instanceof List<?> list && !list.isEmpty()
-                        ? Json.text(list.get(list.size() - 1), "info")
+                        ? Json.text(list.getLast(), "info")
                         : "";
         boolean running = last.startsWith("Unsafe recovery enters");
         if (running) {
@@ -143,14 +142,12 @@ final class SchedulingChecks {
         List<Long> unlimited = new ArrayList<>();
         List<Long> tiny = new ArrayList<>();
         if (cluster.cached("the store limits", "stores/limit") instanceof Map<?, ?> limits) {
-            limits.forEach(
-                    (store, limit) -> {
-                        double rate = Fields.decimalOr(limit, type, RATE_MIN);
-                        if (rate < RATE_MIN) {
-                            (rate == 0 ? unlimited : tiny)
-                                    .add(Long.parseUnsignedLong(store.toString()));
-                        }
-                    });
+            limits.forEach((store, limit) -> {
+                double rate = Fields.decimalOr(limit, type, RATE_MIN);
+                if (rate < RATE_MIN) {
+                    (rate == 0 ? unlimited : tiny).add(Long.parseUnsignedLong(store.toString()));
+                }
+            });
         }
         storeLimit(type, unlimited, "is 0, which PD reads as no limit at all");
         storeLimit(type, tiny, "is below 1 per minute, which all but stops repairs and drains");
@@ -160,13 +157,12 @@ final class SchedulingChecks {
         if (!stores.isEmpty()) {
             List<String> lines =
                     stores.stream()
-                            .map(
-                                    id ->
-                                            commands.pdctl(
-                                                    "store limit",
-                                                    Long.toUnsignedString(id),
-                                                    DEFAULT_RATE,
-                                                    type))
+                            .map(id ->
+                                    commands.pdctl(
+                                            "store limit",
+                                            Long.toUnsignedString(id),
+                                            DEFAULT_RATE,
+                                            type))
                             .toList();
             report.add(
                     CHECK,

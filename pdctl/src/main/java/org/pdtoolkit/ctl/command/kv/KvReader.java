@@ -57,7 +57,7 @@ final class KvReader {
             }
             keys = Math.min(Math.min(4 * keys, PAGE_KEYS_MAX), 1 + PAGE_BYTES / largest);
             keys = Math.min(keys, query.limit() + 1 - pairs.size());
-            page = page(pairs.get(pairs.size() - 1).key().concat(KvQuery.ZERO), keys, revision);
+            page = page(pairs.getLast().key().concat(KvQuery.ZERO), keys, revision);
         }
     }
 

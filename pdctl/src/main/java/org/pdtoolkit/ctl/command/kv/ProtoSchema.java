@@ -58,12 +58,11 @@ final class ProtoSchema {
         Map<Integer, Field> known = MESSAGES.get(type);
         Map<String, Object> tree = new LinkedHashMap<>();
         known.forEach((number, field) -> add(tree, field, stored.getOrDefault(number, List.of())));
-        stored.forEach(
-                (number, values) -> {
-                    if (!known.containsKey(number)) {
-                        tree.put("field_" + number, values.stream().map(ProtoSchema::raw).toList());
-                    }
-                });
+        stored.forEach((number, values) -> {
+            if (!known.containsKey(number)) {
+                tree.put("field_" + number, values.stream().map(ProtoSchema::raw).toList());
+            }
+        });
         return tree;
     }
 
@@ -82,7 +81,7 @@ final class ProtoSchema {
             values.forEach(entry -> map.put(Json.text(entry, "key"), Json.field(entry, "value")));
             tree.put(field.name(), map);
         } else if (!values.isEmpty()) {
-            tree.put(field.name(), values.get(values.size() - 1));
+            tree.put(field.name(), values.getLast());
         } else if (!MESSAGES.containsKey(field.type())) {
             tree.put(field.name(), value(field.type(), null));
         }

@@ -223,18 +223,17 @@ final class BalanceWait implements WaitCommand.Condition {
                 .filter(share -> Math.abs(share.missingMib()) > share.regionMib())
                 .filter(share -> scaleOut.rate(share) > 0 && scaleOut.rate(share) < RATE_MIN)
                 .limit(1)
-                .map(
-                        share -> {
-                            String id = Long.toUnsignedString(share.store());
-                            String type = ScaleOut.limitType(share);
-                            return stuck(
-                                    "the "
-                                            + type
-                                            + " store limit of store "
-                                            + id
-                                            + " is below 1 per minute",
-                                    "pdctl store limit " + id + " 15 " + type);
-                        })
+                .map(share -> {
+                    String id = Long.toUnsignedString(share.store());
+                    String type = ScaleOut.limitType(share);
+                    return stuck(
+                            "the "
+                                    + type
+                                    + " store limit of store "
+                                    + id
+                                    + " is below 1 per minute",
+                            "pdctl store limit " + id + " 15 " + type);
+                })
                 .toList();
     }
 

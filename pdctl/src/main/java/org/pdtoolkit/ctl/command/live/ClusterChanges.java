@@ -47,19 +47,18 @@ final class ClusterChanges {
 
     private static void compare(
             List<Event> changes, String kind, Map<String, String> old, Map<String, String> now) {
-        now.forEach(
-                (name, state) -> {
-                    String last = old.get(name);
-                    if (last == null) {
-                        // PD shows a new store as Down until its first heartbeat, so do not report
-                        // it as down.
-                        boolean silent = state.equals("Down");
-                        String how = silent ? "has not sent a heartbeat yet" : "is " + state;
-                        changes.add(change(kind, name, "has joined and " + how));
-                    } else if (!state.equals(last)) {
-                        changes.add(change(kind, name, "is " + state));
-                    }
-                });
+        now.forEach((name, state) -> {
+            String last = old.get(name);
+            if (last == null) {
+                // PD shows a new store as Down until its first heartbeat, so do not report
+                // it as down.
+                boolean silent = state.equals("Down");
+                String how = silent ? "has not sent a heartbeat yet" : "is " + state;
+                changes.add(change(kind, name, "has joined and " + how));
+            } else if (!state.equals(last)) {
+                changes.add(change(kind, name, "is " + state));
+            }
+        });
         for (String name : old.keySet()) {
             if (!now.containsKey(name)) {
                 changes.add(change(kind, name, "was removed"));

@@ -51,10 +51,8 @@ final class EndedOperators {
             latest = Math.max(latest, end);
         }
         reported.entrySet()
-                .removeIf(
-                        old ->
-                                old.getValue() < latest - KEPT_SECONDS
-                                        && !listed.contains(old.getKey()));
+                .removeIf(old ->
+                        old.getValue() < latest - KEPT_SECONDS && !listed.contains(old.getKey()));
         return fresh;
     }
 

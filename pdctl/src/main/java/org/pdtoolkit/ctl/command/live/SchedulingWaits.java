@@ -280,10 +280,8 @@ final class SchedulingWaits {
     private static List<Finding> why(PdClient client, String region) {
         List<Finding> causes =
                 Explanation.read(client, "region", region).findings().stream()
-                        .filter(
-                                one ->
-                                        one.blocking()
-                                                || one.cause().matches("store-silent|peer-down"))
+                        .filter(one ->
+                                one.blocking() || one.cause().matches("store-silent|peer-down"))
                         .toList();
         return causes.isEmpty() ? pausedRepair(client) : causes;
     }

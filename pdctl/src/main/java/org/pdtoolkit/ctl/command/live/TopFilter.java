@@ -23,10 +23,9 @@ record TopFilter(String text, List<String> words) {
     boolean matches(String id, String row) {
         String lower = row.toLowerCase(Locale.ROOT);
         return words.stream()
-                .allMatch(
-                        word ->
-                                word.chars().allMatch(Character::isDigit)
-                                        ? id.startsWith(word)
-                                        : lower.contains(word));
+                .allMatch(word ->
+                        word.chars().allMatch(Character::isDigit)
+                                ? id.startsWith(word)
+                                : lower.contains(word));
     }
 }

@@ -235,11 +235,10 @@ final class TopPoller {
                             each.scheduler() + " (" + each.cause() + ")", key -> new ArrayList<>())
                     .add(each.store());
         }
-        byCause.forEach(
-                (cause, stores) -> {
-                    String which = Words.allStores(stores);
-                    alerts.add(new Alert(false, which + ": leaders evicted by " + cause));
-                });
+        byCause.forEach((cause, stores) -> {
+            String which = Words.allStores(stores);
+            alerts.add(new Alert(false, which + ": leaders evicted by " + cause));
+        });
     }
 
     private TopSample withoutLeader(CtlException failure) {

@@ -160,12 +160,11 @@ public final class WaitCommand {
             own.getLocal("check " + member.name(), "/pd/api/v2/ready");
             return PeerView.read(own).map(PeerView::peers).orElse(List.of()).stream()
                     .filter(peer -> !peer.stable() && !peer.learner())
-                    .map(
-                            peer ->
-                                    member.name()
-                                            + " has not been connected to "
-                                            + peer.label()
-                                            + " for 5 s yet")
+                    .map(peer ->
+                            member.name()
+                                    + " has not been connected to "
+                                    + peer.label()
+                                    + " for 5 s yet")
                     .findFirst()
                     .orElse("");
         } catch (CtlException e) {

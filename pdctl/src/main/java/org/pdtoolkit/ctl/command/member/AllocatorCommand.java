@@ -150,16 +150,15 @@ final class AllocatorCommand {
         public Table table() {
             List<List<String>> rows = new ArrayList<>();
             leaders(members)
-                    .forEach(
-                            (name, leader) -> {
-                                String served = Json.text(leader, "name");
-                                rows.add(
-                                        List.of(
-                                                name.toString(),
-                                                served.isEmpty() ? "(none)" : served,
-                                                MemberView.urls(Json.list(leader, "client_urls")),
-                                                String.join(",", membersIn(name.toString()))));
-                            });
+                    .forEach((name, leader) -> {
+                        String served = Json.text(leader, "name");
+                        rows.add(
+                                List.of(
+                                        name.toString(),
+                                        served.isEmpty() ? "(none)" : served,
+                                        MemberView.urls(Json.list(leader, "client_urls")),
+                                        String.join(",", membersIn(name.toString()))));
+                    });
             return new Table(List.of("DATACENTRE", "SERVED BY", "CLIENT URLS", "MEMBERS"), rows);
         }
 

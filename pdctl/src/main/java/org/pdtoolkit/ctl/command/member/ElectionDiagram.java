@@ -73,11 +73,8 @@ final class ElectionDiagram {
             ElectionRecord.Round round = folded.getKey();
             Map<String, String> cells = new HashMap<>();
             round.votes()
-                    .forEach(
-                            vote ->
-                                    cells.put(
-                                            vote.voter(),
-                                            vote.isAnswered() ? vote.result() : "silent"));
+                    .forEach(vote ->
+                            cells.put(vote.voter(), vote.isAnswered() ? vote.result() : "silent"));
             cells.put(round.candidate(), "campaigns");
             steps.add(new Step(end - round.beforeMillis(), round.kind(), cells, folded.getValue()));
         }

@@ -59,16 +59,14 @@ final class ElectionsCommand {
         return new Table(
                 List.of("TIME", "TERM", "LEADER", "PREVIOUS", "TOTAL (MS)", "CAUSE"),
                 parse(elections)
-                        .map(
-                                one ->
-                                        row(
-                                                Times.utc(
-                                                        one.time().truncatedTo(ChronoUnit.SECONDS)),
-                                                one.term(),
-                                                one.leader(),
-                                                one.previous(),
-                                                one.totalMillis(),
-                                                one.cause()))
+                        .map(one ->
+                                row(
+                                        Times.utc(one.time().truncatedTo(ChronoUnit.SECONDS)),
+                                        one.term(),
+                                        one.leader(),
+                                        one.previous(),
+                                        one.totalMillis(),
+                                        one.cause()))
                         .toList());
     }
 

@@ -244,10 +244,8 @@ public record LeaderExplanation(
         if (!lines.isEmpty()) {
             text.append('\n').append(paint.as(Colors.Style.HEADING, paint.sanitize(title)));
             text.append('\n');
-            lines.forEach(
-                    line ->
-                            text.append(WordWrap.of(paint.sanitize(line), screen.width()))
-                                    .append('\n'));
+            lines.forEach(line ->
+                    text.append(WordWrap.of(paint.sanitize(line), screen.width())).append('\n'));
         }
     }
 }

@@ -23,13 +23,12 @@ final class LeaderReasons {
             lines.add(Words.count(election.omittedRounds(), "earlier round") + " failed.");
         }
         fold(election.rounds())
-                .forEach(
-                        round ->
-                                lines.add(
-                                        round.getKey().text()
-                                                + (round.getValue() > 1
-                                                        ? " (" + round.getValue() + " times)."
-                                                        : ".")));
+                .forEach(round ->
+                        lines.add(
+                                round.getKey().text()
+                                        + (round.getValue() > 1
+                                                ? " (" + round.getValue() + " times)."
+                                                : ".")));
         if (!election.rounds().isEmpty()
                 && election.rounds().stream().noneMatch(round -> round.kind().equals("transfer"))) {
             lines.add(
@@ -108,11 +107,10 @@ final class LeaderReasons {
         succession.candidates().stream()
                 .findFirst()
                 .filter(best -> best.obstacle().isEmpty())
-                .ifPresent(
-                        best ->
-                                lines.add(
-                                        "If %s resigns or is stopped, %s follows."
-                                                .formatted(leader, best.name())));
+                .ifPresent(best ->
+                        lines.add(
+                                "If %s resigns or is stopped, %s follows."
+                                        .formatted(leader, best.name())));
         return lines;
     }
 
@@ -152,7 +150,7 @@ final class LeaderReasons {
         List<ElectionRecord.Round> rounds = member.rounds();
         return rounds.isEmpty()
                 ? "knows no leader, and waits for an election"
-                : "waits for a majority; last, " + rounds.get(rounds.size() - 1).text();
+                : "waits for a majority; last, " + rounds.getLast().text();
     }
 
     /** Returns the first of each kind of failed round with its number, and the last two rounds. */

@@ -119,9 +119,8 @@ public final class LogCommand {
             }
         }
         List<List<String>> rows = new ArrayList<>();
-        levels.forEach(
-                (name, level) ->
-                        rows.add(List.of(name, level == null ? "unknown" : level.toString())));
+        levels.forEach((name, level) ->
+                rows.add(List.of(name, level == null ? "unknown" : level.toString())));
         call.show(
                 new TabularResponse(
                         Json.pretty(levels), tree -> new Table(List.of("NAME", "LEVEL"), rows)));

@@ -65,10 +65,9 @@ final class MemberAddition {
         boolean learner = call.flag(LEARNER);
         Membership before = Membership.read(call.client(), false);
         Optional<Listed> same =
-                before.find(
-                        m ->
-                                (m.name().equals(name) || !m.started())
-                                        && Set.copyOf(m.peerUrls()).equals(Set.copyOf(urls)));
+                before.find(m ->
+                        (m.name().equals(name) || !m.started())
+                                && Set.copyOf(m.peerUrls()).equals(Set.copyOf(urls)));
         if (same.isPresent()
                 && (same.get().started() || call.flag(IF_NOT_EXISTS))
                 && isRepeat(call, name, same.get(), before)) {

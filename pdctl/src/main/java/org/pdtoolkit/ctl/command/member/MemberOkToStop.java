@@ -47,10 +47,9 @@ final class MemberOkToStop {
             if (states.members().stream().noneMatch(member -> member.label().equals(name))) {
                 List<Members.Member> known =
                         states.members().stream()
-                                .map(
-                                        m ->
-                                                new Members.Member(
-                                                        m.name(), m.id(), List.of(), 0, "", "", ""))
+                                .map(m ->
+                                        new Members.Member(
+                                                m.name(), m.id(), List.of(), 0, "", "", ""))
                                 .toList();
                 throw LeaderTransfer.unknownMember(name, new Members("", known, "", ""));
             }

@@ -71,11 +71,8 @@ final class MemberPromotion {
             // A member has no name until it has started.
             return membership
                     .find(m -> m.learner() && !m.started())
-                    .map(
-                            m ->
-                                    "the learner at "
-                                            + String.join(",", m.peerUrls())
-                                            + " has not started")
+                    .map(m ->
+                            "the learner at " + String.join(",", m.peerUrls()) + " has not started")
                     .orElseThrow(() -> LeaderTransfer.unknownMember(call, name));
         }
         String id = found.get().id();

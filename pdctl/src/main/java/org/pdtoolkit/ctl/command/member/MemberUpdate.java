@@ -105,12 +105,11 @@ final class MemberUpdate {
     private void planOne(String name, List<String> urls) {
         Listed member =
                 listed.find(m -> m.name().equals(name))
-                        .orElseThrow(
-                                () ->
-                                        new CtlException(
-                                                ExitCode.NOT_FOUND,
-                                                "there is no member named " + name,
-                                                "'pdctl member list' lists the members"));
+                        .orElseThrow(() ->
+                                new CtlException(
+                                        ExitCode.NOT_FOUND,
+                                        "there is no member named " + name,
+                                        "'pdctl member list' lists the members"));
         wanted.put(member.id(), urls);
         running.withId(member.id())
                 .filter(process -> process.configuredUrls().equals(urls))
@@ -167,16 +166,15 @@ final class MemberUpdate {
                 .forEach(running::requireOnlyProcess);
         for (Listed member : listed.members()) {
             List<String> own = wanted.getOrDefault(member.id(), member.peerUrls());
-            wanted.forEach(
-                    (id, urls) -> {
-                        if (!id.equals(member.id()) && !Collections.disjoint(urls, own)
-                                || !Collections.disjoint(urls, member.clientUrls())) {
-                            throw new CtlException(
-                                    ExitCode.REFUSED,
-                                    String.join(",", urls) + " is in use by " + member.label(),
-                                    "each member needs its own peer URLs");
-                        }
-                    });
+            wanted.forEach((id, urls) -> {
+                if (!id.equals(member.id()) && !Collections.disjoint(urls, own)
+                        || !Collections.disjoint(urls, member.clientUrls())) {
+                    throw new CtlException(
+                            ExitCode.REFUSED,
+                            String.join(",", urls) + " is in use by " + member.label(),
+                            "each member needs its own peer URLs");
+                }
+            });
         }
     }
 
@@ -319,9 +317,8 @@ final class MemberUpdate {
 
     private List<String> lagging() {
         return arrived.stream()
-                .filter(
-                        process ->
-                                PeerView.read(process.client()).filter(this::isCurrent).isEmpty())
+                .filter(process ->
+                        PeerView.read(process.client()).filter(this::isCurrent).isEmpty())
                 .map(process -> process.self().label())
                 .toList();
     }

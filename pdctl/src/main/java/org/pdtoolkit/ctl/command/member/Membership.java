@@ -48,14 +48,13 @@ record Membership(List<Listed> members) {
     static Membership of(PeerView view) {
         return new Membership(
                 view.peers().stream()
-                        .map(
-                                peer ->
-                                        new Listed(
-                                                peer.id(),
-                                                peer.name(),
-                                                peer.storedUrls(),
-                                                peer.clientUrls(),
-                                                peer.learner()))
+                        .map(peer ->
+                                new Listed(
+                                        peer.id(),
+                                        peer.name(),
+                                        peer.storedUrls(),
+                                        peer.clientUrls(),
+                                        peer.learner()))
                         .sorted(Comparator.comparing(Listed::name))
                         .toList());
     }

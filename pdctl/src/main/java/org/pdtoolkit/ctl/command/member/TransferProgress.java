@@ -52,29 +52,22 @@ final class TransferProgress implements AutoCloseable {
     private Optional<String> waitingFor() {
         return read(members.leader())
                 .map(MemberRaft::succession)
-                .flatMap(
-                        succession ->
-                                succession.candidates().stream()
-                                        .filter(
-                                                one ->
-                                                        target.isEmpty()
-                                                                || one.name().equals(target))
-                                        .findFirst())
+                .flatMap(succession ->
+                        succession.candidates().stream()
+                                .filter(one -> target.isEmpty() || one.name().equals(target))
+                                .findFirst())
                 .filter(one -> !one.obstacle().isEmpty())
                 .map(one -> "waiting: " + one.name() + " " + one.obstacle() + counts(one.name()));
     }
 
     private String counts(String name) {
         return read(name)
-                .flatMap(
-                        own ->
-                                read(members.leader())
-                                        .map(
-                                                leader ->
-                                                        " (%d of %d regions)"
-                                                                .formatted(
-                                                                        own.regionCount(),
-                                                                        leader.regionCount())))
+                .flatMap(own ->
+                        read(members.leader())
+                                .map(leader ->
+                                        " (%d of %d regions)"
+                                                .formatted(
+                                                        own.regionCount(), leader.regionCount())))
                 .orElse("");
     }
 

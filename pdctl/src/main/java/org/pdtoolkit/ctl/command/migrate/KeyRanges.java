@@ -55,7 +55,7 @@ final class KeyRanges {
     KeyRanges add(String start, String end) {
         if (start.compareTo(end) < 0) {
             boolean touches = !isEmpty() && end().equals(start);
-            ranges.add(new Range(touches ? ranges.remove(ranges.size() - 1).start() : start, end));
+            ranges.add(new Range(touches ? ranges.removeLast().start() : start, end));
         }
         return this;
     }
@@ -105,7 +105,7 @@ final class KeyRanges {
     }
 
     String end() {
-        return ranges.get(ranges.size() - 1).end();
+        return ranges.getLast().end();
     }
 
     /** Returns the start and end keys in turn, with PD's empty key for the end of the key space. */

@@ -186,7 +186,7 @@ final class MigrationChecks {
             }
         }
         List<?> stages = cluster.list(API + "admin/unsafe/remove-failed-stores/show");
-        String stage = stages.isEmpty() ? "" : Fields.text(stages.get(stages.size() - 1), "info");
+        String stage = stages.isEmpty() ? "" : Fields.text(stages.getLast(), "info");
         if (!stage.matches("(?is)|no on-going.*|unsafe recovery (finished|failed).*")) {
             report.failed("jobs", "an unsafe recovery is running: " + stage, wait);
         }
@@ -441,27 +441,23 @@ final class MigrationChecks {
         }
         Map<String, Object> defaults = ClusterConfig.settings(cluster.get(API + "config/default"));
         ClusterConfig.settings(cluster.config())
-                .forEach(
-                        (name, value) -> {
-                            boolean known =
-                                    SETTINGS.stream()
-                                            .anyMatch(
-                                                    key ->
-                                                            key.equals(name)
-                                                                    || key.startsWith(name + "."));
-                            if (!known
-                                    && !PdRelease.OLD_SETTING_NAMES.containsValue(name)
-                                    && !RecordComparison.equal(value, defaults.get(name))) {
-                                report.failed(
-                                        "settings",
-                                        "pd-node has no setting "
-                                                + name
-                                                + ", which is "
-                                                + Json.compact(value),
-                                        "set it back to its default, "
-                                                + Json.compact(defaults.get(name)));
-                            }
-                        });
+                .forEach((name, value) -> {
+                    boolean known =
+                            SETTINGS.stream()
+                                    .anyMatch(
+                                            key -> key.equals(name) || key.startsWith(name + "."));
+                    if (!known
+                            && !PdRelease.OLD_SETTING_NAMES.containsValue(name)
+                            && !RecordComparison.equal(value, defaults.get(name))) {
+                        report.failed(
+                                "settings",
+                                "pd-node has no setting "
+                                        + name
+                                        + ", which is "
+                                        + Json.compact(value),
+                                "set it back to its default, " + Json.compact(defaults.get(name)));
+                    }
+                });
     }
 
     private void size(double heapBytes) {

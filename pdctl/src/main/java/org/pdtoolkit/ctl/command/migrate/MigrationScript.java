@@ -173,12 +173,10 @@ final class MigrationScript {
                 .map(Members.Member::deployPath)
                 .filter(path -> path.matches("/.*/bin"))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                unusable(
-                                        member,
-                                        "it does not run from a directory named bin,"
-                                                + " as with TiUP"));
+                .orElseThrow(() ->
+                        unusable(
+                                member,
+                                "it does not run from a directory named bin," + " as with TiUP"));
     }
 
     /** Returns the lines of pd-node's configuration file, each as a word for the shell. */
@@ -196,12 +194,8 @@ final class MigrationScript {
         return Stream.concat(ADDRESS_KEYS.stream(), settings.changed().stream())
                 .filter(key -> settings.get(key) != null)
                 // JSON's strings, numbers and lists are also valid in TOML.
-                .map(
-                        key ->
-                                quoted(
-                                        key.replace("-v2", "")
-                                                + " = "
-                                                + Json.compact(settings.get(key))))
+                .map(key ->
+                        quoted(key.replace("-v2", "") + " = " + Json.compact(settings.get(key))))
                 .collect(Collectors.joining(" \\\n    ", "", announced));
     }
 

@@ -91,24 +91,22 @@ final class RecordComparison {
                 section.equals(ClusterRecord.SCHEDULERS)
                         || section.equals(ClusterRecord.SCHEDULER_SETTINGS);
         if (Json.field(record, section) instanceof Map<?, ?> map) {
-            map.forEach(
-                    (name, value) ->
-                            items.put(
-                                    schedulers
-                                            ? PdRelease.currentSchedulerName(name.toString())
-                                            : name.toString(),
-                                    value));
+            map.forEach((name, value) ->
+                    items.put(
+                            schedulers
+                                    ? PdRelease.currentSchedulerName(name.toString())
+                                    : name.toString(),
+                            value));
         }
         if (schedulers) {
             // 'migrate check' has named this loss.
             items.remove(PdRelease.SPLIT_BUCKET_NAME);
         } else if (section.equals(ClusterRecord.SETTINGS)) {
-            PdRelease.OLD_SETTING_NAMES.forEach(
-                    (name, old) -> {
-                        if (items.containsKey(old)) {
-                            items.put(name, items.remove(old));
-                        }
-                    });
+            PdRelease.OLD_SETTING_NAMES.forEach((name, old) -> {
+                if (items.containsKey(old)) {
+                    items.put(name, items.remove(old));
+                }
+            });
         } else if (section.equals(ClusterRecord.SAFE_POINTS)) {
             // A release lists the GC worker's target; pd-node lists how far the services let it go.
             items.values().stream()

@@ -85,21 +85,18 @@ record ReleaseChecks(LiveCluster cluster, CheckReport report) {
                     "go back to a newer release if clients use them");
         }
         PdRelease.parse(Json.text(cluster.config(), "cluster-version"))
-                .filter(
-                        stores ->
-                                stores.compareTo(release) > 0
-                                        && !stores.series().equals(release.series()))
-                .ifPresent(
-                        stores ->
-                                report.warning(
-                                        RELEASE,
-                                        "the stores run "
-                                                + stores
-                                                + ", which is newer than pd-server "
-                                                + release,
-                                        "install pd-server "
-                                                + stores.series()
-                                                + ", and set pd_version in the script"));
+                .filter(stores ->
+                        stores.compareTo(release) > 0 && !stores.series().equals(release.series()))
+                .ifPresent(stores ->
+                        report.warning(
+                                RELEASE,
+                                "the stores run "
+                                        + stores
+                                        + ", which is newer than pd-server "
+                                        + release,
+                                "install pd-server "
+                                        + stores.series()
+                                        + ", and set pd_version in the script"));
     }
 
     private Optional<PdRelease> supported(String version) {
@@ -124,11 +121,10 @@ record ReleaseChecks(LiveCluster cluster, CheckReport report) {
         List<String> changes =
                 cluster.members().stream()
                         .filter(member -> member.failure() == null)
-                        .flatMap(
-                                member ->
-                                        MemberSettings.of(cluster, cluster.configOf(member))
-                                                .changingDefaults(sameFile)
-                                                .stream())
+                        .flatMap(member ->
+                                MemberSettings.of(cluster, cluster.configOf(member))
+                                        .changingDefaults(sameFile)
+                                        .stream())
                         .distinct()
                         .toList();
         if (!changes.isEmpty()) {

@@ -126,18 +126,14 @@ final class Tiup {
     private String program() {
         return Stream.of(console.env("PATH").split(":", -1))
                 .map(directory -> Path.of(directory, "tiup"))
-                .filter(
-                        file ->
-                                file.isAbsolute()
-                                        && Files.isRegularFile(file)
-                                        && Files.isExecutable(file))
+                .filter(file ->
+                        file.isAbsolute() && Files.isRegularFile(file) && Files.isExecutable(file))
                 .map(Path::toString)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new CtlException(
-                                        ExitCode.REFUSED,
-                                        "tiup is not on the PATH",
-                                        "run this command on TiUP's control machine"));
+                .orElseThrow(() ->
+                        new CtlException(
+                                ExitCode.REFUSED,
+                                "tiup is not on the PATH",
+                                "run this command on TiUP's control machine"));
     }
 }

@@ -63,12 +63,11 @@ final class TiupChecks {
             report.ok(
                     "upgrades",
                     files.toolkitPin()
-                            .map(
-                                    version ->
-                                            "the way back removes the pin of pd "
-                                                    + version
-                                                    + ", so 'tiup cluster upgrade' will"
-                                                    + " install pd-server")
+                            .map(version ->
+                                    "the way back removes the pin of pd "
+                                            + version
+                                            + ", so 'tiup cluster upgrade' will"
+                                            + " install pd-server")
                             .orElse(
                                     "pd is not pinned to pd-node, so 'tiup cluster"
                                             + " upgrade' installs pd-server; it is safe only"

@@ -106,13 +106,12 @@ record Cluster(HistoryGroup group, List<Node> nodes, Service service) {
                 seen.members().stream()
                         .map(other -> other.report().source())
                         .filter(urls::contains)
-                        .map(
-                                url ->
-                                        new NoResponse(
-                                                url,
-                                                Evidence.NOT_RUNNING,
-                                                url + " is served by a member with other data",
-                                                ""));
+                        .map(url ->
+                                new NoResponse(
+                                        url,
+                                        Evidence.NOT_RUNNING,
+                                        url + " is served by a member with other data",
+                                        ""));
         return Stream.concat(taken, seen.silent().stream().filter(s -> urls.contains(s.url())))
                 .max(
                         Comparator.comparing(NoResponse::evidence)

@@ -66,12 +66,11 @@ record MemberSteps(Cluster cluster, List<Unit> outdated, Plan plan) {
         return cluster.nodes().stream()
                 .filter(node -> node.name().equals(unit.name()))
                 .findFirst()
-                .or(
-                        () ->
-                                cluster.nodes().stream()
-                                        .filter(node -> !node.started())
-                                        .filter(node -> node.unit().host().equals(unit.host()))
-                                        .findFirst());
+                .or(() ->
+                        cluster.nodes().stream()
+                                .filter(node -> !node.started())
+                                .filter(node -> node.unit().host().equals(unit.host()))
+                                .findFirst());
     }
 
     private void rejoin(Unit unit, Optional<Node> member) {

@@ -44,11 +44,10 @@ record RescueSteps(Cluster cluster, OnlyCopy copy, Plan plan) {
      */
     static Optional<RescueSteps> of(Cluster cluster, Node intact, Plan plan) {
         return cluster.damaged().stream()
-                .flatMap(
-                        node ->
-                                cluster.group().onlyCopies().stream()
-                                        .filter(copy -> copy.address().equals(node.address()))
-                                        .filter(copy -> !covers(intact, node, copy)))
+                .flatMap(node ->
+                        cluster.group().onlyCopies().stream()
+                                .filter(copy -> copy.address().equals(node.address()))
+                                .filter(copy -> !covers(intact, node, copy)))
                 .max(Comparator.comparingLong(OnlyCopy::index))
                 .map(copy -> new RescueSteps(cluster, copy, plan));
     }

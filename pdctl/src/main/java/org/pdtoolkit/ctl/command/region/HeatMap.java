@@ -119,10 +119,8 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone, TableNa
         // The reason of a missing period may already quote the error of a member.
         String shown = String.join("\n", lines);
         data.notes().stream()
-                .filter(
-                        note ->
-                                !shown.contains(
-                                        "(" + note.substring(note.indexOf(':') + 1).strip() + ")"))
+                .filter(note ->
+                        !shown.contains("(" + note.substring(note.indexOf(':') + 1).strip() + ")"))
                 .forEach(lines::add);
         if (!data.keys().equals(KeySpan.ALL)
                 && !data.samples().isEmpty()

@@ -61,11 +61,10 @@ final class HeatMapSvg {
         int cell = Math.max(1, PLOT / map.matrix().columns());
         map.matrix().rows().forEach(row -> row(row, cell));
         map.ticks(cell / CHARACTER)
-                .forEach(
-                        (column, time) -> {
-                            rect(left + column * cell, 1, ROW, "#000", "");
-                            text(left + column * cell + 4, time);
-                        });
+                .forEach((column, time) -> {
+                    rect(left + column * cell, 1, ROW, "#000", "");
+                    text(left + column * cell + 4, time);
+                });
         y += 3 * LINE / 2;
         legend();
         y += 3 * LINE / 2;

@@ -90,13 +90,12 @@ final class HeatMapText {
         StringBuilder line = new StringBuilder();
         String mark = paint.unicode() ? "└" : "^";
         map.ticks(cell)
-                .forEach(
-                        (column, time) -> {
-                            int at = labels + 1 + column * cell;
-                            if (at >= line.length() && at + 1 + time.length() <= width) {
-                                line.append(" ".repeat(at - line.length())).append(mark + time);
-                            }
-                        });
+                .forEach((column, time) -> {
+                    int at = labels + 1 + column * cell;
+                    if (at >= line.length() && at + 1 + time.length() <= width) {
+                        line.append(" ".repeat(at - line.length())).append(mark + time);
+                    }
+                });
         text.append(line).append('\n');
     }
 

@@ -96,24 +96,16 @@ public final class HotCommand {
         for (String role : List.of("as_peer", "as_leader")) {
             Map<String, Object> kept = new LinkedHashMap<>();
             if (Json.field(page, role) instanceof Map<?, ?> stores) {
-                stores.forEach(
-                        (store, load) -> {
-                            List<?> peers =
-                                    Json.list(load, "statistics").stream()
-                                            .filter(
-                                                    peer ->
-                                                            regions.contains(
-                                                                    Json.text(peer, "region_id")))
-                                            .toList();
-                            kept.put(
-                                    store.toString(),
-                                    new TreeMap<>(
-                                            Map.of(
-                                                    "regions_count",
-                                                    peers.size(),
-                                                    "statistics",
-                                                    peers)));
-                        });
+                stores.forEach((store, load) -> {
+                    List<?> peers =
+                            Json.list(load, "statistics").stream()
+                                    .filter(peer -> regions.contains(Json.text(peer, "region_id")))
+                                    .toList();
+                    kept.put(
+                            store.toString(),
+                            new TreeMap<>(
+                                    Map.of("regions_count", peers.size(), "statistics", peers)));
+                });
             }
             roles.put(role, kept);
         }

@@ -104,12 +104,11 @@ final class HotHistoryCommand {
         // A debug bundle returns all its rows.
         rows.removeIf(row -> !matches(row, query, period));
         if (table != null) {
-            rows.removeIf(
-                    row ->
-                            !table.overlaps(
-                                    new KeySpan(
-                                            RegionRuns.key(row, "start_key"),
-                                            RegionRuns.key(row, "end_key"))));
+            rows.removeIf(row ->
+                    !table.overlaps(
+                            new KeySpan(
+                                    RegionRuns.key(row, "start_key"),
+                                    RegionRuns.key(row, "end_key"))));
         }
         rows.sort(
                 Comparator.comparingLong((Object row) -> -JsonNumbers.unsigned(row, "update_time"))
@@ -221,10 +220,9 @@ final class HotHistoryCommand {
             Cancellation.check();
             notes.add("only the given addresses were asked: " + e.getMessage());
             return call.settings().endpoints().stream()
-                    .map(
-                            at ->
-                                    new MemberRead<>(
-                                            "", page(MemberClient.client(call, at), request), null))
+                    .map(at ->
+                            new MemberRead<>(
+                                    "", page(MemberClient.client(call, at), request), null))
                     .toList();
         }
         List<MemberRead<Object>> reads = timeline.readMembers(client -> page(client, request));
@@ -268,12 +266,11 @@ final class HotHistoryCommand {
             samples.computeIfAbsent(sample, key -> new ArrayList<>()).add(peer);
         }
         List<List<String>> rows = new ArrayList<>();
-        samples.forEach(
-                (sample, group) -> {
-                    List<String> row = new ArrayList<>(sample);
-                    row.addAll(cells(group, names));
-                    rows.add(row);
-                });
+        samples.forEach((sample, group) -> {
+            List<String> row = new ArrayList<>(sample);
+            row.addAll(cells(group, names));
+            rows.add(row);
+        });
         String time = "TIME (" + Times.zone(parser.now(), offset) + ")";
         return new Table(List.of(time, "REGION", "TYPE", "STORES", "BYTES/S", "START KEY"), rows);
     }

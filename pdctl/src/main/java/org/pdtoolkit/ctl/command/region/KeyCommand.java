@@ -75,16 +75,12 @@ public final class KeyCommand {
         @Override
         public String raw() {
             StringBuilder text = new StringBuilder();
-            tree().forEach(
-                            (name, form) ->
-                                    text.append(name)
-                                            .append(": ")
-                                            .append(" ".repeat("encode".length() - name.length()))
-                                            .append(
-                                                    name.equals("name")
-                                                            ? SafeText.oneLine(sqlName)
-                                                            : form)
-                                            .append('\n'));
+            tree().forEach((name, form) ->
+                    text.append(name)
+                            .append(": ")
+                            .append(" ".repeat("encode".length() - name.length()))
+                            .append(name.equals("name") ? SafeText.oneLine(sqlName) : form)
+                            .append('\n'));
             return text.toString();
         }
     }

@@ -295,10 +295,7 @@ public final class RegionCommand {
                 get(call, path.toString()).body(),
                 null,
                 regions -> {
-                    Bytes reached =
-                            regions.isEmpty()
-                                    ? Bytes.EMPTY
-                                    : regions.get(regions.size() - 1).endKey();
+                    Bytes reached = regions.isEmpty() ? Bytes.EMPTY : regions.getLast().endKey();
                     boolean more =
                             !reached.isEmpty()
                                     && (end.length == 0 || reached.compareTo(Bytes.wrap(end)) < 0);
@@ -338,7 +335,7 @@ public final class RegionCommand {
                 return;
             }
             view.show(call, body);
-            from = regions.get(regions.size() - 1).endKey();
+            from = regions.getLast().endKey();
         } while (!from.isEmpty());
     }
 

@@ -89,16 +89,15 @@ final class RegionFilters {
             return CountFilter.ANY;
         }
         return CountFilter.parse(text)
-                .orElseThrow(
-                        () ->
-                                CtlException.usage(
-                                        "invalid "
-                                                + flag
-                                                + " '"
-                                                + text
-                                                + "': expected "
-                                                + CountFilter.EXPECTED,
-                                        "for example, in quotes: pdctl region " + flag + " '!=3'"));
+                .orElseThrow(() ->
+                        CtlException.usage(
+                                "invalid "
+                                        + flag
+                                        + " '"
+                                        + text
+                                        + "': expected "
+                                        + CountFilter.EXPECTED,
+                                "for example, in quotes: pdctl region " + flag + " '!=3'"));
     }
 
     private static long bytes(Invocation call, String flag, long absent) {

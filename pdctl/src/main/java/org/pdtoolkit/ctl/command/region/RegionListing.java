@@ -271,16 +271,15 @@ final class RegionListing {
             fromLists(checkPaths, region -> passes(region) && sorter.offer(region), sorter);
             return;
         }
-        checkPaths.forEach(
-                path ->
-                        noteIfCut(
-                                lists.read(
-                                        path,
-                                        region -> {
-                                            failed.add(region.id());
-                                            return false;
-                                        },
-                                        listed -> {})));
+        checkPaths.forEach(path ->
+                noteIfCut(
+                        lists.read(
+                                path,
+                                region -> {
+                                    failed.add(region.id());
+                                    return false;
+                                },
+                                listed -> {})));
         Predicate<Region> wanted = region -> passes(region) && failsCheck(region);
         Set<Long> stores = filters.leaders().isEmpty() ? filters.stores() : filters.leaders();
         if (table == null && !stores.isEmpty() && 2 * regionsOn(stores) <= total) {

@@ -88,7 +88,7 @@ final class RegionSorter implements Closeable {
         buffer.sort(comparator);
         if (buffer.size() >= limit) {
             buffer.subList((int) limit, buffer.size()).clear();
-            last = buffer.get(buffer.size() - 1);
+            last = buffer.getLast();
             bufferBytes =
                     buffer.stream().mapToLong(entry -> ENTRY_BYTES + entry.json().length()).sum();
         }

@@ -25,12 +25,11 @@ record RegionsOfTable(Invocation call, TableRanges table) {
 
     void showPages() {
         RegionView view = RegionView.of(call, null);
-        eachPage(
-                page -> {
-                    if (!page.isEmpty()) {
-                        view.show(call, json(page));
-                    }
-                });
+        eachPage(page -> {
+            if (!page.isEmpty()) {
+                view.show(call, json(page));
+            }
+        });
     }
 
     /** Shows the table's part of one of PD's lists. */
@@ -51,15 +50,14 @@ record RegionsOfTable(Invocation call, TableRanges table) {
                     "sort by bytes, or use 'pdctl hot read --table' or 'pdctl hot write --table'");
         }
         List<RegionLists.Listed> best = new ArrayList<>();
-        eachPage(
-                page -> {
-                    best.addAll(page);
-                    best.sort(
-                            Comparator.comparing(
-                                    RegionLists.Listed::region,
-                                    Comparator.comparingLong(order.measure::of).reversed()));
-                    best.subList((int) Math.min(limit, best.size()), best.size()).clear();
-                });
+        eachPage(page -> {
+            best.addAll(page);
+            best.sort(
+                    Comparator.comparing(
+                            RegionLists.Listed::region,
+                            Comparator.comparingLong(order.measure::of).reversed()));
+            best.subList((int) Math.min(limit, best.size()), best.size()).clear();
+        });
         RegionCommand.showList(call, json(best), order);
     }
 

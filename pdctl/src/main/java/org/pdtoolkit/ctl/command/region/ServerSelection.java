@@ -73,7 +73,7 @@ final class ServerSelection {
                 progress.accept(regions.size());
                 more = regions.size() == RegionScan.PAGE_REGIONS;
                 if (!regions.isEmpty()) {
-                    reached = regions.get(regions.size() - 1).region().endKey();
+                    reached = regions.getLast().region().endKey();
                     if (reached.isEmpty()) {
                         return true;
                     }

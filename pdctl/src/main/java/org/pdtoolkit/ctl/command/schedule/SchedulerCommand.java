@@ -154,14 +154,11 @@ public final class SchedulerCommand {
 
     private static CommandNode add() {
         CommandNode add = CommandNode.group("add", "Adds a scheduler.");
-        PLAIN.forEach(
-                (name, summary) ->
-                        add.with(
-                                CommandNode.command(
-                                                name,
-                                                summary,
-                                                call -> create(call, Map.of("name", name)))
-                                        .example("pdctl scheduler add " + name)));
+        PLAIN.forEach((name, summary) ->
+                add.with(
+                        CommandNode.command(
+                                        name, summary, call -> create(call, Map.of("name", name)))
+                                .example("pdctl scheduler add " + name)));
         RangeSchedulers.addTo(add);
         return add.with(forStore(EVICT, "Evicts all leaders from a store."))
                 .with(forStore(GRANT, "Transfers leaders to a store."))

@@ -31,13 +31,9 @@ final class LabeledMembers {
         call.options(StoreSelection.LABEL)
                 .forEach(one -> selectors.add(StoreSelection.labels(one)));
         // A label such as engine selects a kind of store, not a location.
-        selectors.removeIf(
-                labels ->
-                        labels.stream()
-                                .anyMatch(
-                                        label ->
-                                                StoreStatus.RESERVED_LABELS.contains(
-                                                        label.getKey())));
+        selectors.removeIf(labels ->
+                labels.stream()
+                        .anyMatch(label -> StoreStatus.RESERVED_LABELS.contains(label.getKey())));
         if (selectors.isEmpty()) {
             return verdict;
         }
@@ -48,10 +44,9 @@ final class LabeledMembers {
         }
         LabeledMembers members = new LabeledMembers();
         MemberLocations.read(connection, states.voters())
-                .forEach(
-                        (member, location) ->
-                                selectors.forEach(
-                                        labels -> members.match(member.label(), location, labels)));
+                .forEach((member, location) ->
+                        selectors.forEach(
+                                labels -> members.match(member.label(), location, labels)));
         members.unlabeled.removeAll(members.stopping);
         OutageVerdict warned =
                 members.unlabeled.isEmpty()

@@ -269,11 +269,10 @@ final class MaintenanceSteps {
     }
 
     private void awaitSafe(Supplier<String> precondition, Supplier<String> action) {
-        await(
-                () -> {
-                    String reason = precondition.get();
-                    return reason.isEmpty() ? action.get() : reason;
-                });
+        await(() -> {
+            String reason = precondition.get();
+            return reason.isEmpty() ? action.get() : reason;
+        });
     }
 
     private String record(List<Long> stores, Duration duration, String who) {
@@ -292,14 +291,13 @@ final class MaintenanceSteps {
         try {
             // An aborted request could take effect after the cleanup.
             for (Map.Entry<String, List<Long>> group : byOwner(stores, existing, who).entrySet()) {
-                ShutdownGuard.uninterruptibly(
-                                () ->
-                                        maintenance.begin(
-                                                group.getValue(),
-                                                duration,
-                                                group.getKey(),
-                                                tiflash,
-                                                allowsAsync()))
+                ShutdownGuard.uninterruptibly(() ->
+                                maintenance.begin(
+                                        group.getValue(),
+                                        duration,
+                                        group.getKey(),
+                                        tiflash,
+                                        allowsAsync()))
                         .forEach(this::warn);
             }
             return "";
@@ -415,14 +413,10 @@ final class MaintenanceSteps {
             return;
         }
         try {
-            ShutdownGuard.uninterruptibly(
-                    () -> {
-                        end(
-                                stores,
-                                CLEANUP_LIMIT,
-                                entry -> entry.who().equals(own.get(entry.store())));
-                        return null;
-                    });
+            ShutdownGuard.uninterruptibly(() -> {
+                end(stores, CLEANUP_LIMIT, entry -> entry.who().equals(own.get(entry.store())));
+                return null;
+            });
             progress.accept(OutageVerdict.storeNames(stores) + ": ended the maintenance");
         } catch (CtlException e) {
             call.session()
@@ -440,11 +434,10 @@ final class MaintenanceSteps {
     /** Repeats a read until PD responds. */
     <T> T read(Supplier<T> request) {
         AtomicReference<T> result = new AtomicReference<>();
-        await(
-                () -> {
-                    result.set(request.get());
-                    return "";
-                });
+        await(() -> {
+            result.set(request.get());
+            return "";
+        });
         return result.get();
     }
 

@@ -145,13 +145,12 @@ final class RestartJournal implements AutoCloseable {
 
     private void save() {
         List<Object> items = new ArrayList<>();
-        stores.forEach(
-                (id, start) -> {
-                    Map<String, Object> item = new LinkedHashMap<>();
-                    item.put("store_id", StoreStatus.json(id));
-                    item.put(START, start);
-                    items.add(item);
-                });
+        stores.forEach((id, start) -> {
+            Map<String, Object> item = new LinkedHashMap<>();
+            item.put("store_id", StoreStatus.json(id));
+            item.put(START, start);
+            items.add(item);
+        });
         try {
             if (items.isEmpty()) {
                 Files.deleteIfExists(file);

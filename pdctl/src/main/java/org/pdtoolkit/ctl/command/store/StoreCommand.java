@@ -309,15 +309,14 @@ public final class StoreCommand {
                 && ServerProgram.of(call.client()) == ServerProgram.PD_NODE) {
             dropped.remove("engine");
         }
-        dropped.forEach(
-                (key, value) ->
-                        call.session()
-                                .console()
-                                .note(
-                                        ("warning: --rewrite drops the reserved label %s=%s;"
-                                                        + " the store sets it again only"
-                                                        + " when it restarts")
-                                                .formatted(key, value)));
+        dropped.forEach((key, value) ->
+                call.session()
+                        .console()
+                        .note(
+                                ("warning: --rewrite drops the reserved label %s=%s;"
+                                                + " the store sets it again only"
+                                                + " when it restarts")
+                                        .formatted(key, value)));
     }
 
     /**

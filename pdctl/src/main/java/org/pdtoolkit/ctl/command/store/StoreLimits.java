@@ -55,10 +55,10 @@ final class StoreLimits {
             return List.of(ALL, "@stores");
         }
         if (typed.size() % 2 == 1) {
-            boolean ended = typed.get(typed.size() - 1).endsWith("-peer");
+            boolean ended = typed.getLast().endsWith("-peer");
             return ended ? List.of() : List.of("15", "30", "60");
         }
-        if (typed.get(typed.size() - 1).matches("[\\d.]+")) {
+        if (typed.getLast().matches("[\\d.]+")) {
             return List.of("add-peer", "remove-peer");
         }
         return typed.get(0).equals(ALL) ? List.of("@label_values") : List.of();
@@ -95,7 +95,7 @@ final class StoreLimits {
                     call, "get the store limits", LIMITS + query, HotspotTables::fromStoreToMetric);
             return;
         }
-        Json.Num rate = rate(words.remove(words.size() - 1));
+        Json.Num rate = rate(words.removeLast());
         String whom = words.remove(0);
         Map<String, Object> body = new TreeMap<>();
         body.put("rate", rate);

@@ -171,15 +171,14 @@ final class StoreMaintenanceCommand {
                                 + before.get(id).describe(call.client().now()));
             }
         }
-        ShutdownGuard.run(
-                () -> {
-                    try {
-                        steps.begin(ids, duration, who);
-                    } catch (CtlException e) {
-                        steps.abandon();
-                        throw e;
-                    }
-                });
+        ShutdownGuard.run(() -> {
+            try {
+                steps.begin(ids, duration, who);
+            } catch (CtlException e) {
+                steps.abandon();
+                throw e;
+            }
+        });
         call.note(
                 OutageVerdict.storeNames(ids)
                         + " may stop now; afterwards, run: "
@@ -215,9 +214,8 @@ final class StoreMaintenanceCommand {
         }
         StoreMaintenance preview = StoreMaintenance.of(call.client());
         boolean tiflash = call.flag(StoreSelection.ALLOW_TIFLASH);
-        byOwner.forEach(
-                (owner, stores) ->
-                        preview.begin(stores, duration, owner, tiflash, steps.allowsAsync()));
+        byOwner.forEach((owner, stores) ->
+                preview.begin(stores, duration, owner, tiflash, steps.allowsAsync()));
     }
 
     private static void end(Invocation call) {

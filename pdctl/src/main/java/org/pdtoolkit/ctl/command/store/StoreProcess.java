@@ -75,13 +75,10 @@ final class StoreProcess implements AutoCloseable {
                         .map(label -> label.getKey() + "=" + label.getValue())
                         .collect(Collectors.joining(",")));
         store.labels()
-                .forEach(
-                        (key, value) ->
-                                environment.put(
-                                        LABEL
-                                                + key.toUpperCase(Locale.ROOT)
-                                                        .replaceAll("[^A-Z0-9]", "_"),
-                                        value));
+                .forEach((key, value) ->
+                        environment.put(
+                                LABEL + key.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_"),
+                                value));
     }
 
     /** Prints the new output, and returns whether the command has exited. */

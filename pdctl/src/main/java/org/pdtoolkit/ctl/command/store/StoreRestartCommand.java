@@ -163,13 +163,11 @@ final class StoreRestartCommand {
                 .sorted(
                         Comparator.comparing(
                                 store -> !store.isSilent() && !journal.hasExecuted(store)))
-                .forEach(
-                        store -> {
-                            String value = key == null ? null : store.labels().get(key);
-                            Object group =
-                                    value == null ? store.id() : value.toLowerCase(Locale.ROOT);
-                            groups.computeIfAbsent(group, unused -> new ArrayList<>()).add(store);
-                        });
+                .forEach(store -> {
+                    String value = key == null ? null : store.labels().get(key);
+                    Object group = value == null ? store.id() : value.toLowerCase(Locale.ROOT);
+                    groups.computeIfAbsent(group, unused -> new ArrayList<>()).add(store);
+                });
         return List.copyOf(groups.values());
     }
 

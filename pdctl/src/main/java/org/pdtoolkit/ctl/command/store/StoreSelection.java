@@ -108,10 +108,8 @@ final class StoreSelection {
     /** Compares labels as PD compares locations, ignoring case. */
     static boolean has(StoreInfo store, List<Map.Entry<String, String>> labels) {
         return labels.stream()
-                .allMatch(
-                        label ->
-                                store.selectorLabel(label.getKey())
-                                        .equalsIgnoreCase(label.getValue()));
+                .allMatch(label ->
+                        store.selectorLabel(label.getKey()).equalsIgnoreCase(label.getValue()));
     }
 
     private static CtlException noMatch(String selector, String key, List<StoreInfo> stores) {

@@ -52,16 +52,15 @@ record StoreView(String body, Set<String> hidden, Supplier<Set<Long>> inMaintena
             return tree;
         }
         Map<String, Object> kept = new LinkedHashMap<>();
-        map.forEach(
-                (name, value) -> {
-                    if (name.equals("store") && value instanceof Map<?, ?> store) {
-                        Map<Object, Object> rest = new LinkedHashMap<>(store);
-                        rest.keySet().removeAll(hidden);
-                        kept.put("store", rest);
-                    } else {
-                        kept.put(name.toString(), without(value));
-                    }
-                });
+        map.forEach((name, value) -> {
+            if (name.equals("store") && value instanceof Map<?, ?> store) {
+                Map<Object, Object> rest = new LinkedHashMap<>(store);
+                rest.keySet().removeAll(hidden);
+                kept.put("store", rest);
+            } else {
+                kept.put(name.toString(), without(value));
+            }
+        });
         return kept;
     }
 

@@ -120,15 +120,14 @@ final class TableJson {
         json.put(
                 "hot",
                 placement.hot.stream()
-                        .map(
-                                one ->
-                                        object(
-                                                "region_id",
-                                                id(one.region()),
-                                                "kind",
-                                                one.kind(),
-                                                "bytes_per_second",
-                                                Math.round(one.rate())))
+                        .map(one ->
+                                object(
+                                        "region_id",
+                                        id(one.region()),
+                                        "kind",
+                                        one.kind(),
+                                        "bytes_per_second",
+                                        Math.round(one.rate())))
                         .toList());
     }
 

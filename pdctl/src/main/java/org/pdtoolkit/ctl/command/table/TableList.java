@@ -176,11 +176,9 @@ final class TableList implements TableView {
 
     private static Map<Long, Usage> byStartId(List<RegionRun> runs) {
         Map<Long, Usage> usages = new TreeMap<>();
-        runs.forEach(
-                run ->
-                        usages.computeIfAbsent(
-                                        TableKeys.idOf(run.span().start()), id -> new Usage())
-                                .add(run, false));
+        runs.forEach(run ->
+                usages.computeIfAbsent(TableKeys.idOf(run.span().start()), id -> new Usage())
+                        .add(run, false));
         usages.remove(TableKeys.NO_TABLE);
         return usages;
     }
@@ -188,17 +186,12 @@ final class TableList implements TableView {
     /** Lists the data of dropped tables that GC has not removed yet. An empty region has 1 MiB. */
     private void addDropped(List<RegionRun> unowned) {
         byStartId(unowned)
-                .forEach(
-                        (id, usage) -> {
-                            if (usage.sizeMib() > usage.regions()) {
-                                tables.add(
-                                        new Row(
-                                                "t" + id + " (dropped)",
-                                                TableInfo.unnamed(id),
-                                                1,
-                                                usage));
-                            }
-                        });
+                .forEach((id, usage) -> {
+                    if (usage.sizeMib() > usage.regions()) {
+                        tables.add(
+                                new Row("t" + id + " (dropped)", TableInfo.unnamed(id), 1, usage));
+                    }
+                });
     }
 
     /** Adds the databases, and returns the runs that belong to no table. */
@@ -206,14 +199,13 @@ final class TableList implements TableView {
         List<Usage.Part> parts = new ArrayList<>();
         all.stream()
                 .collect(Collectors.groupingBy(TableInfo::database))
-                .forEach(
-                        (name, members) -> {
-                            Usage usage = new Usage();
-                            members.forEach(table -> usage.own(table, parts));
-                            if (!name.isEmpty()) {
-                                databases.add(new Row(name, null, members.size(), usage));
-                            }
-                        });
+                .forEach((name, members) -> {
+                    Usage usage = new Usage();
+                    members.forEach(table -> usage.own(table, parts));
+                    if (!name.isEmpty()) {
+                        databases.add(new Row(name, null, members.size(), usage));
+                    }
+                });
         return Usage.assign(runs, parts);
     }
 
@@ -270,14 +262,13 @@ final class TableList implements TableView {
                         ? UsageText.headings("DATABASE", "TABLES")
                         : UsageText.headings("TABLE"),
                 rows.stream()
-                        .map(
-                                row ->
-                                        ofDatabases
-                                                ? UsageText.row(
-                                                        row.usage(),
-                                                        SqlName.quote(row.label()),
-                                                        Integer.toString(row.tables()))
-                                                : UsageText.row(row.usage(), row.label()))
+                        .map(row ->
+                                ofDatabases
+                                        ? UsageText.row(
+                                                row.usage(),
+                                                SqlName.quote(row.label()),
+                                                Integer.toString(row.tables()))
+                                        : UsageText.row(row.usage(), row.label()))
                         .toList());
     }
 

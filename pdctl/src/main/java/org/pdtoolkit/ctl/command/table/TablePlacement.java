@@ -96,10 +96,8 @@ final class TablePlacement {
                 region -> {
                     placement.add(region, table.firstPartIn(region.span()));
                     hot.getOrDefault(Long.toUnsignedString(region.id()), List.of())
-                            .forEach(
-                                    one ->
-                                            placement.hot.add(
-                                                    new Hot(region, one.kind(), one.rate())));
+                            .forEach(one ->
+                                    placement.hot.add(new Hot(region, one.kind(), one.rate())));
                 });
         placement.hot.sort(Comparator.comparingDouble(Hot::rate).reversed());
         return placement;
@@ -167,12 +165,11 @@ final class TablePlacement {
     /** Returns the shares of the TiKV stores by zone; empty if no store has the label. */
     SortedMap<String, Share> zones() {
         SortedMap<String, Share> zones = new TreeMap<>();
-        stores.forEach(
-                (store, share) -> {
-                    if (!isTiflash(store)) {
-                        zones.merge(zone(store), share, Share::plus);
-                    }
-                });
+        stores.forEach((store, share) -> {
+            if (!isTiflash(store)) {
+                zones.merge(zone(store), share, Share::plus);
+            }
+        });
         return zones.keySet().equals(Set.of("")) ? new TreeMap<>() : zones;
     }
 }

@@ -43,14 +43,13 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
             rows.add(UsageText.row(parts.rows(), "  rows", ""));
         }
         parts.indexes()
-                .forEach(
-                        (index, usage) ->
-                                rows.add(
-                                        UsageText.row(
-                                                usage,
-                                                (index.global() ? "  global index " : "  index ")
-                                                        + index.label(),
-                                                Long.toString(index.id()))));
+                .forEach((index, usage) ->
+                        rows.add(
+                                UsageText.row(
+                                        usage,
+                                        (index.global() ? "  global index " : "  index ")
+                                                + index.label(),
+                                        Long.toString(index.id()))));
         return new Table(UsageText.headings("TABLE", "ID"), rows);
     }
 
@@ -129,13 +128,12 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
         return new Table(
                 UsageText.headings("PARTITION", "ID", "POLICY"),
                 all.stream()
-                        .map(
-                                one ->
-                                        UsageText.row(
-                                                parts.partitions().get(one),
-                                                SqlName.quote(one.name()),
-                                                Long.toString(one.id()),
-                                                one.policy()))
+                        .map(one ->
+                                UsageText.row(
+                                        parts.partitions().get(one),
+                                        SqlName.quote(one.name()),
+                                        Long.toString(one.id()),
+                                        one.policy()))
                         .toList());
     }
 
@@ -148,16 +146,13 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
         return new Table(
                 List.of("STORE", "ADDRESS", zoneHeading(), "LEADERS", "PEERS"),
                 ids.stream()
-                        .map(
-                                id ->
-                                        share(
-                                                placement.stores.get(id),
-                                                Long.toUnsignedString(id),
-                                                placement.address(id)
-                                                        + (placement.isTiflash(id)
-                                                                ? " (TiFlash)"
-                                                                : ""),
-                                                placement.zone(id)))
+                        .map(id ->
+                                share(
+                                        placement.stores.get(id),
+                                        Long.toUnsignedString(id),
+                                        placement.address(id)
+                                                + (placement.isTiflash(id) ? " (TiFlash)" : ""),
+                                        placement.zone(id)))
                         .toList());
     }
 
@@ -165,11 +160,10 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
         return new Table(
                 List.of(zoneHeading(), "LEADERS", "PEERS"),
                 placement.zones().entrySet().stream()
-                        .map(
-                                zone ->
-                                        share(
-                                                zone.getValue(),
-                                                zone.getKey().isEmpty() ? "(none)" : zone.getKey()))
+                        .map(zone ->
+                                share(
+                                        zone.getValue(),
+                                        zone.getKey().isEmpty() ? "(none)" : zone.getKey()))
                         .toList());
     }
 
@@ -190,37 +184,32 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
         placement
                 .rules()
                 .keySet()
-                .forEach(
-                        rule ->
-                                similar.computeIfAbsent(
-                                                requirement(rule), text -> new ArrayList<>())
-                                        .add(rule));
+                .forEach(rule ->
+                        similar.computeIfAbsent(requirement(rule), text -> new ArrayList<>())
+                                .add(rule));
         List<List<String>> rows = new ArrayList<>();
-        similar.forEach(
-                (text, rules) -> {
-                    RuleCheck.Count count =
-                            rules.stream()
-                                    .map(placement.rules()::get)
-                                    .reduce(RuleCheck.Count::plus)
-                                    .orElseThrow();
-                    String name =
-                            rules.get(0).groupId()
-                                    + "/"
-                                    + rules.get(0).id()
-                                    + (rules.size() > 1
-                                            ? " and " + (rules.size() - 1) + " more"
-                                            : "");
-                    rows.add(
-                            List.of(
-                                    name,
-                                    text,
-                                    count.unmet() == 0
-                                            ? "yes"
-                                            : "not in "
-                                                    + count.unmet()
-                                                    + " of "
-                                                    + Words.count(count.regions(), "region")));
-                });
+        similar.forEach((text, rules) -> {
+            RuleCheck.Count count =
+                    rules.stream()
+                            .map(placement.rules()::get)
+                            .reduce(RuleCheck.Count::plus)
+                            .orElseThrow();
+            String name =
+                    rules.get(0).groupId()
+                            + "/"
+                            + rules.get(0).id()
+                            + (rules.size() > 1 ? " and " + (rules.size() - 1) + " more" : "");
+            rows.add(
+                    List.of(
+                            name,
+                            text,
+                            count.unmet() == 0
+                                    ? "yes"
+                                    : "not in "
+                                            + count.unmet()
+                                            + " of "
+                                            + Words.count(count.regions(), "region")));
+        });
         return new Table(List.of("RULE", "REQUIRES", "MET"), rows);
     }
 
@@ -233,15 +222,14 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
                                         rule.count(),
                                         rule.role().name().toLowerCase(Locale.ROOT))));
         rule.constraints()
-                .forEach(
-                        one ->
-                                parts.add(
-                                        (one.key()
-                                                        + " "
-                                                        + one.op().text()
-                                                        + " "
-                                                        + String.join(",", one.values()))
-                                                .strip()));
+                .forEach(one ->
+                        parts.add(
+                                (one.key()
+                                                + " "
+                                                + one.op().text()
+                                                + " "
+                                                + String.join(",", one.values()))
+                                        .strip()));
         if (!rule.isolationLevel().isEmpty()) {
             parts.add("one per " + rule.isolationLevel());
         }
@@ -253,13 +241,12 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
                 List.of("HOT REGION", "KIND", "FLOW", "START KEY"),
                 placement.hot.stream()
                         .limit(ROWS_MAX + 1)
-                        .map(
-                                one ->
-                                        List.of(
-                                                Long.toUnsignedString(one.region().id()),
-                                                one.kind(),
-                                                UsageText.rate("", one.rate()),
-                                                start(one.region())))
+                        .map(one ->
+                                List.of(
+                                        Long.toUnsignedString(one.region().id()),
+                                        one.kind(),
+                                        UsageText.rate("", one.rate()),
+                                        start(one.region())))
                         .toList());
     }
 
@@ -268,12 +255,11 @@ record TableReport(TableInfo info, TableParts parts, TablePlacement placement, T
                 List.of("UNHEALTHY REGION", "PROBLEM", "START KEY"),
                 placement.unhealthy().stream()
                         .limit(ROWS_MAX + 1)
-                        .map(
-                                one ->
-                                        List.of(
-                                                Long.toUnsignedString(one.region().id()),
-                                                one.text(),
-                                                start(one.region())))
+                        .map(one ->
+                                List.of(
+                                        Long.toUnsignedString(one.region().id()),
+                                        one.text(),
+                                        start(one.region())))
                         .toList());
     }
 

@@ -118,18 +118,18 @@ class BalanceWaitTest {
             delimiter = '|',
             quoteCharacter = '"',
             textBlock =
-                    """
-            config/schedule  | {'region-schedule-limit':0}   | set region-schedule-limit 2048
-            config/schedule  | {'halt-scheduling':'true'}    | halt-scheduling is true
-            config/schedule  | {'tolerant-size-ratio':1000}  | set tolerant-size-ratio 0
-            config/schedule  | {'low-space-ratio':0.01}      | free disk space on store 4
-            config/temporary | [{'name':'schedule.region-schedule-limit','value':'0'}] | temporarily
-            schedulers       | []                            | scheduler add balance-region
-            stores/limit     | {'4':{'add-peer':0.01}}       | store limit 4 15 add-peer
-            operators        | []                            | PD moves no region there
-            schedulers?status=paused&timestamp=true | ['balance-region-scheduler'] | is paused
-            config/region-label/rules | [{'labels':[{'key':'schedule','value':'deny'}]}] | deny
-            """)
+"""
+config/schedule  | {'region-schedule-limit':0}   | set region-schedule-limit 2048
+config/schedule  | {'halt-scheduling':'true'}    | halt-scheduling is true
+config/schedule  | {'tolerant-size-ratio':1000}  | set tolerant-size-ratio 0
+config/schedule  | {'low-space-ratio':0.01}      | free disk space on store 4
+config/temporary | [{'name':'schedule.region-schedule-limit','value':'0'}] | temporarily
+schedulers       | []                            | scheduler add balance-region
+stores/limit     | {'4':{'add-peer':0.01}}       | store limit 4 15 add-peer
+operators        | []                            | PD moves no region there
+schedulers?status=paused&timestamp=true | ['balance-region-scheduler'] | is paused
+config/region-label/rules | [{'labels':[{'key':'schedule','value':'deny'}]}] | deny
+""")
     void blockedBalancingNeverSucceeds(String path, String response, String cause) {
         stores(SCALE_OUT);
         pages.put(path, response);
@@ -143,18 +143,18 @@ class BalanceWaitTest {
             delimiter = '|',
             quoteCharacter = '"',
             textBlock =
-                    """
-            # Each zone holds one replica of every region.
-            a:15 b:90 c:90 a:15 a:15 a:15 a:15 a:15 | operators | [] | true
-            a:90 b:90 c:90 d:0  | operators    | []                                      | false
-            a:90 b:90 c:90 d:0  | config/rules | [{'label_constraints':[{'key':'zone'}]}] | true
-            a:90 b:90 c:90 a:10 | operators    | []                                      | false
-            a:200 b:200 c:200 a:0 | stats/region | {'count':200,'empty_count':200}       | true
-            # A rule may keep the leaders in one zone, but a limit of 0 only blocks them.
-            a:90:90 b:90 c:90   | operators       | []                                   | true
-            a:90:90 b:90 c:90   | config/schedule | {'leader-schedule-limit':0}          | false
-            a:90 b:90 c:90 d:90:0:Disconnected | operators | []                          | false
-            """)
+"""
+# Each zone holds one replica of every region.
+a:15 b:90 c:90 a:15 a:15 a:15 a:15 a:15 | operators | [] | true
+a:90 b:90 c:90 d:0  | operators    | []                                      | false
+a:90 b:90 c:90 d:0  | config/rules | [{'label_constraints':[{'key':'zone'}]}] | true
+a:90 b:90 c:90 a:10 | operators    | []                                      | false
+a:200 b:200 c:200 a:0 | stats/region | {'count':200,'empty_count':200}       | true
+# A rule may keep the leaders in one zone, but a limit of 0 only blocks them.
+a:90:90 b:90 c:90   | operators       | []                                   | true
+a:90:90 b:90 c:90   | config/schedule | {'leader-schedule-limit':0}          | false
+a:90 b:90 c:90 d:90:0:Disconnected | operators | []                          | false
+""")
     void unevenStoresAreBalancedOnlyIfNoMoveIsPossible(
             String layout, String path, String response, boolean ends) {
         stores(layout);

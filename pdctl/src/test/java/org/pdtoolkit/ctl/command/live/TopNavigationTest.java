@@ -49,19 +49,18 @@ class TopNavigationTest {
     private static TopSample sample(int first, int down) {
         List<ClusterState.Store> stores =
                 IntStream.range(first, first + 30)
-                        .mapToObj(
-                                id ->
-                                        new ClusterState.Store(
-                                                Integer.toString(id),
-                                                id == down ? "Down" : "Up",
-                                                "10.0.0." + id + ":20160",
-                                                List.of("zone=z" + id % 3),
-                                                id % 1000,
-                                                9,
-                                                "9GiB",
-                                                "3GiB",
-                                                999_000,
-                                                999_000))
+                        .mapToObj(id ->
+                                new ClusterState.Store(
+                                        Integer.toString(id),
+                                        id == down ? "Down" : "Up",
+                                        "10.0.0." + id + ":20160",
+                                        List.of("zone=z" + id % 3),
+                                        id % 1000,
+                                        9,
+                                        "9GiB",
+                                        "3GiB",
+                                        999_000,
+                                        999_000))
                         .toList();
         Members members = Members.parse("{\"members\":[]}");
         ClusterState state = new ClusterState(members, List.of(), stores, 9, List.of(), List.of());

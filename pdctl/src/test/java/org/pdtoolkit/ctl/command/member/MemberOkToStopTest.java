@@ -38,22 +38,22 @@ class MemberOkToStopTest {
             delimiter = '|',
             textBlock =
                     """
-            LEADER FOLLOWER FOLLOWER         | pd1     | true  | 2 of 3 voters
-            LEADER FOLLOWER FOLLOWER         | pd2 pd2 | true  | ok to stop pd2:
-            LEADER FOLLOWER FOLLOWER         | pd2 pd3 | false | 1 of 3 voters
-            LEADER                           | pd1     | false | 0 of 1 voters
-            LEADER FOLLOWER LEARNER          | pd2     | false | 1 of 2 voters
-            LEADER FOLLOWER LEARNER          | pd3     | true  | 2 of 2 voters
-            LEADER FOLLOWER UNREACHABLE      | pd2     | false | pd3: unreachable
-            LEADER FOLLOWER UNREACHABLE      | pd3     | true  | 2 of 3 voters
-            LEADER FOLLOWER UNKNOWN          | pd2     | false | pd3: state unknown
-            LEADER FOLLOWER LEADERLESS       | pd2     | false | pd3: no leader
-            LEADER FOLLOWER BEHIND           | pd2     | false | pd3: 4990 entries behind
-            LEADER FOLLOWER OLD              | pd2     | false | pd3: in another term
-            UNREACHABLE FOLLOWER FOLLOWER    | pd1     | false | pd2: lag unknown
-            LEADERLESS UNREACHABLE LEARNER   | pd3     | false | PD has no quorum now
-            LEADER FOLLOWER FOLLOWER FOLLOWER FOLLOWER | pd1 pd2 | true | a quorum needs 3
-            """)
+                    LEADER FOLLOWER FOLLOWER         | pd1     | true  | 2 of 3 voters
+                    LEADER FOLLOWER FOLLOWER         | pd2 pd2 | true  | ok to stop pd2:
+                    LEADER FOLLOWER FOLLOWER         | pd2 pd3 | false | 1 of 3 voters
+                    LEADER                           | pd1     | false | 0 of 1 voters
+                    LEADER FOLLOWER LEARNER          | pd2     | false | 1 of 2 voters
+                    LEADER FOLLOWER LEARNER          | pd3     | true  | 2 of 2 voters
+                    LEADER FOLLOWER UNREACHABLE      | pd2     | false | pd3: unreachable
+                    LEADER FOLLOWER UNREACHABLE      | pd3     | true  | 2 of 3 voters
+                    LEADER FOLLOWER UNKNOWN          | pd2     | false | pd3: state unknown
+                    LEADER FOLLOWER LEADERLESS       | pd2     | false | pd3: no leader
+                    LEADER FOLLOWER BEHIND           | pd2     | false | pd3: 4990 entries behind
+                    LEADER FOLLOWER OLD              | pd2     | false | pd3: in another term
+                    UNREACHABLE FOLLOWER FOLLOWER    | pd1     | false | pd2: lag unknown
+                    LEADERLESS UNREACHABLE LEARNER   | pd3     | false | PD has no quorum now
+                    LEADER FOLLOWER FOLLOWER FOLLOWER FOLLOWER | pd1 pd2 | true | a quorum needs 3
+                    """)
     void countsOnlyHealthyVotersThatStay(String states, String stop, boolean safe, String phrase) {
         List<MemberStates.Member> members = new ArrayList<>();
         for (String state : states.split(" ", -1)) {

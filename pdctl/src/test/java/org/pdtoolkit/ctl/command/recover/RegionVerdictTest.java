@@ -21,25 +21,25 @@ class RegionVerdictTest {
     @CsvSource(
             delimiter = '|',
             textBlock =
-                    """
-            # progress | settled | lost | holes | silent | tracked | unregistered | connected
-            NONE     | true  | 0 | 1 | 3 | true  | 4 5 | 4 | REGISTER_STORES   |
-            NONE     | true  | 1 | 0 | 3 | true  | 4   | 4 | REGISTER_STORES   |
-            FAILED   | true  | 1 | 1 |   | true  | 4   | 4 | REGISTER_STORES   |
-            FINISHED | true  | 0 | 0 |   | true  | 4   | 4 | REGISTER_STORES   |
-            NONE     | true  | 0 | 1 | 3 | true  | 4   |   | REGISTER_STORES   | 2 3 4
-            NONE     | false | 0 | 1 | 3 | true  | 4   |   | REGISTER_STORES   |
-            NONE     | true  | 0 | 1 | 3 | true  |     |   | START_STORES      | 2 3
-            NONE     | true  | 0 | 1 | 3 | false |     |   | START_STORES      |
-            NONE     | true  | 1 | 1 | 3 | false |     |   | START_STORES      |
-            NONE     | true  | 1 | 0 | 3 | false |     |   | START_STORES      | 2 3
-            NONE     | false | 1 | 0 | 3 | true  |     |   | START_STORES      |
-            NONE     | true  | 1 | 0 |   | true  |     |   | RUN_AGAIN         | 2
-            NONE     | false | 1 | 0 |   | true  |     |   | RUN_AGAIN         |
-            FAILED   | true  | 0 | 1 |   | true  |     |   | RUN_AGAIN         | 2
-            RUNNING  | true  | 1 | 1 | 3 | true  | 4   | 4 | WAIT_FOR_RECOVERY |
-            NONE     | true  | 0 | 1 |   | true  |     |   | CONFIRM           |
-            """)
+"""
+# progress | settled | lost | holes | silent | tracked | unregistered | connected
+NONE     | true  | 0 | 1 | 3 | true  | 4 5 | 4 | REGISTER_STORES   |
+NONE     | true  | 1 | 0 | 3 | true  | 4   | 4 | REGISTER_STORES   |
+FAILED   | true  | 1 | 1 |   | true  | 4   | 4 | REGISTER_STORES   |
+FINISHED | true  | 0 | 0 |   | true  | 4   | 4 | REGISTER_STORES   |
+NONE     | true  | 0 | 1 | 3 | true  | 4   |   | REGISTER_STORES   | 2 3 4
+NONE     | false | 0 | 1 | 3 | true  | 4   |   | REGISTER_STORES   |
+NONE     | true  | 0 | 1 | 3 | true  |     |   | START_STORES      | 2 3
+NONE     | true  | 0 | 1 | 3 | false |     |   | START_STORES      |
+NONE     | true  | 1 | 1 | 3 | false |     |   | START_STORES      |
+NONE     | true  | 1 | 0 | 3 | false |     |   | START_STORES      | 2 3
+NONE     | false | 1 | 0 | 3 | true  |     |   | START_STORES      |
+NONE     | true  | 1 | 0 |   | true  |     |   | RUN_AGAIN         | 2
+NONE     | false | 1 | 0 |   | true  |     |   | RUN_AGAIN         |
+FAILED   | true  | 0 | 1 |   | true  |     |   | RUN_AGAIN         | 2
+RUNNING  | true  | 1 | 1 | 3 | true  | 4   | 4 | WAIT_FOR_RECOVERY |
+NONE     | true  | 0 | 1 |   | true  |     |   | CONFIRM           |
+""")
     void offersUnsafeRecoveryOnlyIfNoRunningStoreCanBeMissed(ArgumentsAccessor row) {
         RegionVerdict.Facts facts =
                 new RegionVerdict.Facts(

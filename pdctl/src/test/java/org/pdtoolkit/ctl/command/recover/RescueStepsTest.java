@@ -90,15 +90,10 @@ class RescueStepsTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed * 0x9E3779B97F4A7C15L);
             List<Host> hosts = new ArrayList<>(VerdictTest.randomOutage(random).hosts());
-            hosts.replaceAll(
-                    host ->
-                            host.data() != Data.BLANK && random.nextInt(3) == 0
-                                    ? new Host(
-                                            host.number(),
-                                            host.data(),
-                                            State.DAMAGED,
-                                            host.lastIndex())
-                                    : host);
+            hosts.replaceAll(host ->
+                    host.data() != Data.BLANK && random.nextInt(3) == 0
+                            ? new Host(host.number(), host.data(), State.DAMAGED, host.lastIndex())
+                            : host);
             Outage outage = new Outage(hosts);
             List<String> lost =
                     hosts.stream()

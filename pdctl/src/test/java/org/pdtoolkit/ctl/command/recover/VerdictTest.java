@@ -189,20 +189,19 @@ class VerdictTest {
         Observations seen = Outage.parse(hosts).observe();
         Status following = new Status(Role.FOLLOWER, "1", 3, 0, 0, List.of());
         seen.members()
-                .replaceAll(
-                        one -> {
-                            MemberReport own = one.report();
-                            MemberReport report =
-                                    new MemberReport(
-                                            own.source(),
-                                            own.identity(),
-                                            following,
-                                            false,
-                                            List.of(),
-                                            null,
-                                            null);
-                            return new Observed(report, one.log(), one.service(), false);
-                        });
+                .replaceAll(one -> {
+                    MemberReport own = one.report();
+                    MemberReport report =
+                            new MemberReport(
+                                    own.source(),
+                                    own.identity(),
+                                    following,
+                                    false,
+                                    List.of(),
+                                    null,
+                                    null);
+                    return new Observed(report, one.log(), one.service(), false);
+                });
 
         Plan plan = plan(seen, RecoverOptions.NONE);
         assertEquals("Rerun", changes(plan, Plan.State.OTHERWISE), plan.raw());
@@ -214,13 +213,8 @@ class VerdictTest {
         Observations seen = Outage.parse("RESTORED RESTORED RESTORED").observe();
         assertFalse(plan(seen, RecoverOptions.NONE).raw().contains("has no stores"));
         seen.members()
-                .replaceAll(
-                        one ->
-                                new Observed(
-                                        one.report(),
-                                        one.log(),
-                                        Observations.Service.EMPTY,
-                                        false));
+                .replaceAll(one ->
+                        new Observed(one.report(), one.log(), Observations.Service.EMPTY, false));
         assertTrue(plan(seen, RecoverOptions.NONE).raw().contains("has no stores"));
     }
 

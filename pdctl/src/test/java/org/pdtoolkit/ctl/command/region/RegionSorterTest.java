@@ -21,20 +21,18 @@ class RegionSorterTest {
         Random random = new Random(limit);
         List<Region> regions =
                 LongStream.rangeClosed(1, 1_000)
-                        .mapToObj(
-                                id ->
-                                        Region.builder(id)
-                                                .flow(RegionFlow.ofSize(random.nextInt(50), 0))
-                                                .build())
+                        .mapToObj(id ->
+                                Region.builder(id)
+                                        .flow(RegionFlow.ofSize(random.nextInt(50), 0))
+                                        .build())
                         .toList();
         List<String> sorted = new ArrayList<>();
 
         try (RegionSorter sorter = new RegionSorter(RegionOrder.SIZE, limit, 10_000)) {
             regions.stream()
                     .filter(sorter::offer)
-                    .forEach(
-                            region ->
-                                    sorter.add(new RegionLists.Listed(region, "r" + region.id())));
+                    .forEach(region ->
+                            sorter.add(new RegionLists.Listed(region, "r" + region.id())));
             sorter.finish().forEachRemaining(sorted::add);
         }
 

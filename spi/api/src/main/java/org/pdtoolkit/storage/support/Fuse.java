@@ -35,11 +35,8 @@ public final class Fuse {
     public StorageException fail(String action, Path file, IOException cause) {
         String message =
                 FileAccess.explain(cause)
-                        .map(
-                                mistake ->
-                                        mistake.contains(file.toString())
-                                                ? mistake
-                                                : file + ": " + mistake)
+                        .map(mistake ->
+                                mistake.contains(file.toString()) ? mistake : file + ": " + mistake)
                         .orElseGet(() -> ioError(action, file, cause));
         if (blown == null) {
             blown = message;

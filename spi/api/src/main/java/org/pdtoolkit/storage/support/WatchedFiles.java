@@ -95,13 +95,12 @@ public final class WatchedFiles {
      * @throws StorageException.Corrupt if one is lost
      */
     public void verify() {
-        files.forEach(
-                (file, channel) -> {
-                    if (!file.toString().endsWith(DurableFiles.TEMPORARY)
-                            && channel.fate(file, reportedLoss).isPresent()) {
-                        confirm(file, channel);
-                    }
-                });
+        files.forEach((file, channel) -> {
+            if (!file.toString().endsWith(DurableFiles.TEMPORARY)
+                    && channel.fate(file, reportedLoss).isPresent()) {
+                confirm(file, channel);
+            }
+        });
     }
 
     /** Repeats a failed check while the backend can neither write, rename nor delete the file. */

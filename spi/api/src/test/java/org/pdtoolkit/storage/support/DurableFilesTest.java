@@ -28,12 +28,11 @@ class DurableFilesTest {
         List<Callable<Path>> members = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
             Path data = directory.resolve("parent/".repeat(20) + i);
-            members.add(
-                    () -> {
-                        start.await();
-                        DurableFiles.createDirectories(data);
-                        return data;
-                    });
+            members.add(() -> {
+                start.await();
+                DurableFiles.createDirectories(data);
+                return data;
+            });
         }
         ExecutorService threads = Executors.newFixedThreadPool(MEMBERS);
         try {

@@ -28,11 +28,10 @@ final class KillProcess {
      */
     public static void main(String[] args) throws IOException, ReflectiveOperationException {
         KitProcess.Arguments arguments = KitProcess.Arguments.parse(args);
-        Thread.setDefaultUncaughtExceptionHandler(
-                (thread, failure) -> {
-                    failure.printStackTrace();
-                    Runtime.getRuntime().halt(1);
-                });
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            failure.printStackTrace();
+            Runtime.getRuntime().halt(1);
+        });
         String[] task = arguments.task().split(",", -1);
         KillWorkload.Kind kind = KillWorkload.Kind.valueOf(task[0]);
         for (int i = 1; i < task.length; i++) {

@@ -135,12 +135,11 @@ final class KitCounts {
         }
         text.append(KILLS).append(" recoveries after kill -9");
         text.append("\nNOT CHECKED, because ").append(NOT_SIMULATED).append(':');
-        UNCHECKED.forEach(
-                (guarantee, rules) ->
-                        text.append("\n- ")
-                                .append(guarantee)
-                                .append("\n  skipped tests of ")
-                                .append(String.join(" ", rules)));
+        UNCHECKED.forEach((guarantee, rules) ->
+                text.append("\n- ")
+                        .append(guarantee)
+                        .append("\n  skipped tests of ")
+                        .append(String.join(" ", rules)));
         return text.toString();
     }
 }

@@ -106,13 +106,12 @@ interface OrderedRules extends KitSubject {
                 Bytes a = i == 0 ? null : bound(random, expected);
                 Bytes b = i <= 1 ? null : bound(random, expected);
                 List<Pair> pairs = new ArrayList<>();
-                expected.forEach(
-                        (key, value) -> {
-                            if ((a == null || key.compareTo(a) >= 0)
-                                    && (b == null || key.compareTo(b) < 0)) {
-                                pairs.add(new Pair(key, value));
-                            }
-                        });
+                expected.forEach((key, value) -> {
+                    if ((a == null || key.compareTo(a) >= 0)
+                            && (b == null || key.compareTo(b) < 0)) {
+                        pairs.add(new Pair(key, value));
+                    }
+                });
                 assertEquals(pairs, list(view.scan(Space.HISTORY, a, b)));
                 Collections.reverse(pairs);
                 assertEquals(pairs, list(view.scanBackward(Space.HISTORY, a, b)));

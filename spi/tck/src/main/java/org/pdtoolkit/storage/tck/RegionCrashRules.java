@@ -59,9 +59,8 @@ interface RegionCrashRules extends RegionRules {
             Progress progress = history.run(trial, disk);
             String where = "power loss at disk step " + cut;
             CrashChecks crashes =
-                    new CrashChecks(
-                            (left, how) ->
-                                    history.check(trial, progress, left, where + ", " + how));
+                    new CrashChecks((left, how) ->
+                            history.check(trial, progress, left, where + ", " + how));
             crashes.check(disk.afterKill(), "killed");
             crashes.check(disk.afterPowerLoss(Survivors.NONE, 0), "unsynced writes lost");
             for (int i = 0; i < seedsPerCut; i++) {

@@ -104,7 +104,7 @@ final class RegionHistory {
 
     /** Returns the expected contents after all writes. */
     TreeMap<Long, Bytes> last() {
-        return states.get(states.size() - 1);
+        return states.getLast();
     }
 
     /** Returns whether the region ever had this value. */
@@ -115,12 +115,11 @@ final class RegionHistory {
     static TreeMap<Long, Bytes> load(RegionStore store) {
         TreeMap<Long, Bytes> found = new TreeMap<>();
         RegionStore.Loaded loaded =
-                store.load(
-                        (id, value) -> {
-                            if (found.put(id, value) != null) {
-                                fail("region " + id + " was loaded twice");
-                            }
-                        });
+                store.load((id, value) -> {
+                    if (found.put(id, value) != null) {
+                        fail("region " + id + " was loaded twice");
+                    }
+                });
         assertEquals(found.size(), loaded.regions());
         return found;
     }

@@ -82,10 +82,9 @@ interface RegionRules extends KitSubject {
             assertThrows(
                     ArithmeticException.class,
                     () ->
-                            store.load(
-                                    (id, value) -> {
-                                        throw new ArithmeticException("thrown by the test visitor");
-                                    }));
+                            store.load((id, value) -> {
+                                throw new ArithmeticException("thrown by the test visitor");
+                            }));
             store.write(List.of(new Write(3, Bytes.utf8("three"))));
             assertEquals(List.of(1L, 2L, 3L), List.copyOf(RegionHistory.load(store).keySet()));
         }

@@ -46,14 +46,13 @@ interface ViewRules extends KitSubject {
             for (int i = 0; i < READERS; i++) {
                 long seed = i;
                 readers.add(
-                        threads.submit(
-                                () -> {
-                                    try {
-                                        readViews(store, new Random(seed));
-                                    } finally {
-                                        reading.decrementAndGet();
-                                    }
-                                }));
+                        threads.submit(() -> {
+                            try {
+                                readViews(store, new Random(seed));
+                            } finally {
+                                reading.decrementAndGet();
+                            }
+                        }));
             }
             long commits = 0;
             while (commits < COMMITS_MIN || reading.get() > 0 && commits < COMMITS_MAX) {

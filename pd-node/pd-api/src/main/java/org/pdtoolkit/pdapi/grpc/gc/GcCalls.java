@@ -91,20 +91,18 @@ public final class GcCalls implements PdCalls {
                 .state(
                         keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope()),
                         barriers || global)
-                .thenApply(
-                        scoped -> {
-                            GetGCStateResponse.Builder response =
-                                    GetGCStateResponse.newBuilder()
-                                            .setGcState(message(scoped, barriers));
-                            if (global) {
-                                response.setGlobalGcBarriers(
-                                        GlobalGCBarriersInfo.newBuilder()
-                                                .addAllBarriers(globalBarriers(scoped.state())));
-                            }
-                            return isStore(request.getHeader())
-                                    ? unlessHeld(scoped, response.build())
-                                    : response.build();
-                        });
+                .thenApply(scoped -> {
+                    GetGCStateResponse.Builder response =
+                            GetGCStateResponse.newBuilder().setGcState(message(scoped, barriers));
+                    if (global) {
+                        response.setGlobalGcBarriers(
+                                GlobalGCBarriersInfo.newBuilder()
+                                        .addAllBarriers(globalBarriers(scoped.state())));
+                    }
+                    return isStore(request.getHeader())
+                            ? unlessHeld(scoped, response.build())
+                            : response.build();
+                });
     }
 
     private CompletionStage<GetAllKeyspacesGCStatesResponse> states(
@@ -113,21 +111,17 @@ public final class GcCalls implements PdCalls {
         boolean global = !request.getExcludeGlobalGcBarriers();
         return safePoints
                 .states(barriers || global)
-                .thenApply(
-                        all -> {
-                            List<SafePoints.KeyspaceGcState> served =
-                                    isStore(request.getHeader())
-                                            ? SafePoints.withoutHeld(all)
-                                            : all;
-                            GetAllKeyspacesGCStatesResponse.Builder response =
-                                    GetAllKeyspacesGCStatesResponse.newBuilder();
-                            served.forEach(
-                                    scoped -> response.addGcStates(message(scoped, barriers)));
-                            if (global) {
-                                response.addAllGlobalGcBarriers(globalBarriers(all.get(0).state()));
-                            }
-                            return response.build();
-                        });
+                .thenApply(all -> {
+                    List<SafePoints.KeyspaceGcState> served =
+                            isStore(request.getHeader()) ? SafePoints.withoutHeld(all) : all;
+                    GetAllKeyspacesGCStatesResponse.Builder response =
+                            GetAllKeyspacesGCStatesResponse.newBuilder();
+                    served.forEach(scoped -> response.addGcStates(message(scoped, barriers)));
+                    if (global) {
+                        response.addAllGlobalGcBarriers(globalBarriers(all.get(0).state()));
+                    }
+                    return response.build();
+                });
     }
 
     /**
@@ -195,13 +189,12 @@ public final class GcCalls implements PdCalls {
                 .advanceTxnSafePoint(
                         keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope()),
                         request.getTarget())
-                .thenApply(
-                        advance ->
-                                AdvanceTxnSafePointResponse.newBuilder()
-                                        .setOldTxnSafePoint(advance.before())
-                                        .setNewTxnSafePoint(advance.reached())
-                                        .setBlockerDescription(BlockerText.of(advance))
-                                        .build());
+                .thenApply(advance ->
+                        AdvanceTxnSafePointResponse.newBuilder()
+                                .setOldTxnSafePoint(advance.before())
+                                .setNewTxnSafePoint(advance.reached())
+                                .setBlockerDescription(BlockerText.of(advance))
+                                .build());
     }
 
     private CompletionStage<AdvanceGCSafePointResponse> advanceGc(
@@ -210,12 +203,11 @@ public final class GcCalls implements PdCalls {
                 .advanceGcSafePoint(
                         keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope()),
                         request.getTarget())
-                .thenApply(
-                        advance ->
-                                AdvanceGCSafePointResponse.newBuilder()
-                                        .setOldGcSafePoint(advance.before())
-                                        .setNewGcSafePoint(advance.reached())
-                                        .build());
+                .thenApply(advance ->
+                        AdvanceGCSafePointResponse.newBuilder()
+                                .setOldGcSafePoint(advance.before())
+                                .setNewGcSafePoint(advance.reached())
+                                .build());
     }
 
     /**
@@ -233,16 +225,13 @@ public final class GcCalls implements PdCalls {
                         Bytes.utf8(request.getBarrierId()),
                         request.getBarrierTs(),
                         request.getTtlSeconds())
-                .thenApply(
-                        set ->
-                                SetGCBarrierResponse.newBuilder()
-                                        .setNewBarrierInfo(
-                                                message(set).toBuilder()
-                                                        .setTtlSeconds(
-                                                                reportedTtl(
-                                                                        set,
-                                                                        request.getTtlSeconds())))
-                                        .build());
+                .thenApply(set ->
+                        SetGCBarrierResponse.newBuilder()
+                                .setNewBarrierInfo(
+                                        message(set).toBuilder()
+                                                .setTtlSeconds(
+                                                        reportedTtl(set, request.getTtlSeconds())))
+                                .build());
     }
 
     private CompletionStage<DeleteGCBarrierResponse> deleteBarrier(DeleteGCBarrierRequest request) {
@@ -250,13 +239,11 @@ public final class GcCalls implements PdCalls {
                 .deleteBarrier(
                         keyspace(request.hasKeyspaceScope(), request.getKeyspaceScope()),
                         Bytes.utf8(request.getBarrierId()))
-                .thenApply(
-                        deleted -> {
-                            DeleteGCBarrierResponse.Builder response =
-                                    DeleteGCBarrierResponse.newBuilder();
-                            deleted.map(this::message).ifPresent(response::setDeletedBarrierInfo);
-                            return response.build();
-                        });
+                .thenApply(deleted -> {
+                    DeleteGCBarrierResponse.Builder response = DeleteGCBarrierResponse.newBuilder();
+                    deleted.map(this::message).ifPresent(response::setDeletedBarrierInfo);
+                    return response.build();
+                });
     }
 
     private CompletionStage<SetGlobalGCBarrierResponse> setGlobalBarrier(
@@ -266,29 +253,24 @@ public final class GcCalls implements PdCalls {
                         Bytes.utf8(request.getBarrierId()),
                         request.getBarrierTs(),
                         request.getTtlSeconds())
-                .thenApply(
-                        set ->
-                                SetGlobalGCBarrierResponse.newBuilder()
-                                        .setNewBarrierInfo(
-                                                globalMessage(set).toBuilder()
-                                                        .setTtlSeconds(
-                                                                reportedTtl(
-                                                                        set,
-                                                                        request.getTtlSeconds())))
-                                        .build());
+                .thenApply(set ->
+                        SetGlobalGCBarrierResponse.newBuilder()
+                                .setNewBarrierInfo(
+                                        globalMessage(set).toBuilder()
+                                                .setTtlSeconds(
+                                                        reportedTtl(set, request.getTtlSeconds())))
+                                .build());
     }
 
     private CompletionStage<DeleteGlobalGCBarrierResponse> deleteGlobalBarrier(
             DeleteGlobalGCBarrierRequest request) {
         return safePoints
                 .deleteGlobalBarrier(Bytes.utf8(request.getBarrierId()))
-                .thenApply(
-                        deleted -> {
-                            DeleteGlobalGCBarrierResponse.Builder response =
-                                    DeleteGlobalGCBarrierResponse.newBuilder();
-                            deleted.map(this::globalMessage)
-                                    .ifPresent(response::setDeletedBarrierInfo);
-                            return response.build();
-                        });
+                .thenApply(deleted -> {
+                    DeleteGlobalGCBarrierResponse.Builder response =
+                            DeleteGlobalGCBarrierResponse.newBuilder();
+                    deleted.map(this::globalMessage).ifPresent(response::setDeletedBarrierInfo);
+                    return response.build();
+                });
     }
 }

@@ -89,43 +89,38 @@ public final class LegacyGcCalls implements PdCalls {
     private CompletionStage<GetGCSafePointResponse> get(GetGCSafePointRequest request) {
         return safePoints
                 .legacyState(GcScope.NO_KEYSPACE)
-                .thenApply(
-                        scoped ->
-                                GcCalls.unlessHeld(
-                                        scoped,
-                                        GetGCSafePointResponse.newBuilder()
-                                                .setSafePoint(scoped.state().gcSafePoint())
-                                                .build()));
+                .thenApply(scoped ->
+                        GcCalls.unlessHeld(
+                                scoped,
+                                GetGCSafePointResponse.newBuilder()
+                                        .setSafePoint(scoped.state().gcSafePoint())
+                                        .build()));
     }
 
     private CompletionStage<UpdateGCSafePointResponse> update(UpdateGCSafePointRequest request) {
         return safePoints
                 .raiseGcSafePoint(GcScope.NO_KEYSPACE, request.getSafePoint())
-                .thenApply(
-                        now ->
-                                UpdateGCSafePointResponse.newBuilder()
-                                        .setNewSafePoint(now.reached())
-                                        .build());
+                .thenApply(now ->
+                        UpdateGCSafePointResponse.newBuilder()
+                                .setNewSafePoint(now.reached())
+                                .build());
     }
 
     private CompletionStage<UpdateServiceGCSafePointResponse> updateService(
             UpdateServiceGCSafePointRequest request) {
         return infiniteTtl()
-                .thenCompose(
-                        never ->
-                                services.update(
-                                                GcScope.NO_KEYSPACE,
-                                                Bytes.wrap(request.getServiceId().toByteArray()),
-                                                request.getSafePoint(),
-                                                request.getTTL())
-                                        .thenApply(
-                                                smallest ->
-                                                        UpdateServiceGCSafePointResponse
-                                                                .newBuilder()
-                                                                .setServiceId(serviceId(smallest))
-                                                                .setTTL(never)
-                                                                .setMinSafePoint(smallest.ts())
-                                                                .build()));
+                .thenCompose(never ->
+                        services.update(
+                                        GcScope.NO_KEYSPACE,
+                                        Bytes.wrap(request.getServiceId().toByteArray()),
+                                        request.getSafePoint(),
+                                        request.getTTL())
+                                .thenApply(smallest ->
+                                        UpdateServiceGCSafePointResponse.newBuilder()
+                                                .setServiceId(serviceId(smallest))
+                                                .setTTL(never)
+                                                .setMinSafePoint(smallest.ts())
+                                                .build()));
     }
 
     private static ByteString serviceId(ServiceSafePoints.MinSafePoint smallest) {
@@ -146,13 +141,12 @@ public final class LegacyGcCalls implements PdCalls {
     private CompletionStage<GetGCSafePointV2Response> getV2(GetGCSafePointV2Request request) {
         return safePoints
                 .legacyState(Integer.toUnsignedLong(request.getKeyspaceId()))
-                .thenApply(
-                        scoped ->
-                                GcCalls.unlessHeld(
-                                        scoped,
-                                        GetGCSafePointV2Response.newBuilder()
-                                                .setSafePoint(scoped.state().gcSafePoint())
-                                                .build()));
+                .thenApply(scoped ->
+                        GcCalls.unlessHeld(
+                                scoped,
+                                GetGCSafePointV2Response.newBuilder()
+                                        .setSafePoint(scoped.state().gcSafePoint())
+                                        .build()));
     }
 
     private CompletionStage<UpdateGCSafePointV2Response> updateV2(
@@ -160,50 +154,45 @@ public final class LegacyGcCalls implements PdCalls {
         return safePoints
                 .raiseGcSafePoint(
                         Integer.toUnsignedLong(request.getKeyspaceId()), request.getSafePoint())
-                .thenApply(
-                        now ->
-                                UpdateGCSafePointV2Response.newBuilder()
-                                        .setNewSafePoint(now.reached())
-                                        .build());
+                .thenApply(now ->
+                        UpdateGCSafePointV2Response.newBuilder()
+                                .setNewSafePoint(now.reached())
+                                .build());
     }
 
     private CompletionStage<UpdateServiceSafePointV2Response> updateServiceV2(
             UpdateServiceSafePointV2Request request) {
         return infiniteTtl()
-                .thenCompose(
-                        never ->
-                                services.update(
-                                                Integer.toUnsignedLong(request.getKeyspaceId()),
-                                                Bytes.wrap(request.getServiceId().toByteArray()),
-                                                request.getSafePoint(),
-                                                request.getTtl())
-                                        .thenApply(
-                                                smallest ->
-                                                        UpdateServiceSafePointV2Response
-                                                                .newBuilder()
-                                                                .setServiceId(serviceId(smallest))
-                                                                .setTtl(never)
-                                                                .setMinSafePoint(smallest.ts())
-                                                                .build()));
+                .thenCompose(never ->
+                        services.update(
+                                        Integer.toUnsignedLong(request.getKeyspaceId()),
+                                        Bytes.wrap(request.getServiceId().toByteArray()),
+                                        request.getSafePoint(),
+                                        request.getTtl())
+                                .thenApply(smallest ->
+                                        UpdateServiceSafePointV2Response.newBuilder()
+                                                .setServiceId(serviceId(smallest))
+                                                .setTtl(never)
+                                                .setMinSafePoint(smallest.ts())
+                                                .build()));
     }
 
     private CompletionStage<GetAllGCSafePointV2Response> allV2(GetAllGCSafePointV2Request request) {
         return safePoints
                 .legacyStates()
-                .thenApply(
-                        all -> {
-                            GetAllGCSafePointV2Response.Builder response =
-                                    GetAllGCSafePointV2Response.newBuilder();
-                            for (SafePoints.KeyspaceGcState scoped : SafePoints.withoutHeld(all)) {
-                                if (scoped.keyspaceId() != GcScope.NO_KEYSPACE) {
-                                    response.addGcSafePoints(
-                                            GCSafePointV2.newBuilder()
-                                                    .setKeyspaceId((int) scoped.keyspaceId())
-                                                    .setGcSafePoint(scoped.state().gcSafePoint()));
-                                }
-                            }
-                            return response.build();
-                        });
+                .thenApply(all -> {
+                    GetAllGCSafePointV2Response.Builder response =
+                            GetAllGCSafePointV2Response.newBuilder();
+                    for (SafePoints.KeyspaceGcState scoped : SafePoints.withoutHeld(all)) {
+                        if (scoped.keyspaceId() != GcScope.NO_KEYSPACE) {
+                            response.addGcSafePoints(
+                                    GCSafePointV2.newBuilder()
+                                            .setKeyspaceId((int) scoped.keyspaceId())
+                                            .setGcSafePoint(scoped.state().gcSafePoint()));
+                        }
+                    }
+                    return response.build();
+                });
     }
 
     private static void watchV2(

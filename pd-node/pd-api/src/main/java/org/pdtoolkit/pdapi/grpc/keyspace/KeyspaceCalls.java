@@ -97,11 +97,8 @@ public final class KeyspaceCalls implements PdCalls {
     private CompletionStage<UpdateKeyspaceStateResponse> move(UpdateKeyspaceStateRequest request) {
         return keyspaces
                 .updateState(Integer.toUnsignedLong(request.getId()), request.getStateValue())
-                .thenApply(
-                        moved ->
-                                UpdateKeyspaceStateResponse.newBuilder()
-                                        .setKeyspace(moved)
-                                        .build());
+                .thenApply(moved ->
+                        UpdateKeyspaceStateResponse.newBuilder().setKeyspace(moved).build());
     }
 
     /** Sends all existing keyspaces, then each keyspace that changes. Deletions are not sent. */
@@ -115,12 +112,10 @@ public final class KeyspaceCalls implements PdCalls {
         KeyRange all = KeyRange.prefix(keys.key(KeyPath.KEYSPACE_METAS));
         KeyWatch.openAfter(
                 kv.range(Op.Range.of(all))
-                        .thenApply(
-                                found -> {
-                                    message(found.pairs()).ifPresent(client::onNext);
-                                    return new WatchRequest(
-                                            all, found.revision() + 1, false, false, true);
-                                }),
+                        .thenApply(found -> {
+                            message(found.pairs()).ifPresent(client::onNext);
+                            return new WatchRequest(all, found.revision() + 1, false, false, true);
+                        }),
                 kv,
                 client,
                 new Form());

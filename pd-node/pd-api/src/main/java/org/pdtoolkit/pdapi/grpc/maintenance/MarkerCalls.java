@@ -30,10 +30,7 @@ public final class MarkerCalls implements PdCalls {
     private CompletionStage<IsSnapshotRecoveringResponse> recovering(
             IsSnapshotRecoveringRequest request) {
         return markers.marked(RestoreMarkers.Marker.SNAPSHOT_RECOVERING)
-                .thenApply(
-                        marked ->
-                                IsSnapshotRecoveringResponse.newBuilder()
-                                        .setMarked(marked)
-                                        .build());
+                .thenApply(marked ->
+                        IsSnapshotRecoveringResponse.newBuilder().setMarked(marked).build());
     }
 }

@@ -35,14 +35,12 @@ public final class IdCalls implements PdCalls {
         }
         int count = Math.max(request.getCount(), 1);
         return ids.allocateIds(count)
-                .thenApply(
-                        last -> {
-                            AllocIDResponse.Builder response =
-                                    AllocIDResponse.newBuilder().setId(last);
-                            if (count > 1) {
-                                response.setCount(count);
-                            }
-                            return response.build();
-                        });
+                .thenApply(last -> {
+                    AllocIDResponse.Builder response = AllocIDResponse.newBuilder().setId(last);
+                    if (count > 1) {
+                        response.setCount(count);
+                    }
+                    return response.build();
+                });
     }
 }

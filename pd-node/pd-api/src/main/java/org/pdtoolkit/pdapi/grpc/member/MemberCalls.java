@@ -71,16 +71,14 @@ public final class MemberCalls implements PdCalls {
             Map<Long, String> locations,
             List<Member> members) {
         Map<String, Member> hosts = new TreeMap<>();
-        holders.forEach(
-                (name, holder) -> {
-                    Stream<Member> local =
-                            members.stream()
-                                    .filter(member -> name.equals(locations.get(member.id())));
-                    Stream.concat(holder.stream(), Stream.concat(local, members.stream()))
-                            .filter(member -> !member.clientUrls().isEmpty())
-                            .findFirst()
-                            .ifPresent(member -> hosts.put(name, member));
-                });
+        holders.forEach((name, holder) -> {
+            Stream<Member> local =
+                    members.stream().filter(member -> name.equals(locations.get(member.id())));
+            Stream.concat(holder.stream(), Stream.concat(local, members.stream()))
+                    .filter(member -> !member.clientUrls().isEmpty())
+                    .findFirst()
+                    .ifPresent(member -> hosts.put(name, member));
+        });
         return hosts;
     }
 

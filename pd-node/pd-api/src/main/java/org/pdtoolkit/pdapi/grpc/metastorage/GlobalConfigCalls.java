@@ -100,12 +100,11 @@ public final class GlobalConfigCalls implements PdCalls {
      * so it works before the cluster id is known.
      */
     private static <Q, A> ServerCallHandler<Q, A> unary(Function<Q, CompletionStage<A>> call) {
-        return ServerCalls.asyncUnaryCall(
-                (request, client) ->
-                        UnaryResponses.send(
-                                client,
-                                () -> call.apply(request),
-                                failure -> client.onError(status(failure).asRuntimeException())));
+        return ServerCalls.asyncUnaryCall((request, client) ->
+                UnaryResponses.send(
+                        client,
+                        () -> call.apply(request),
+                        failure -> client.onError(status(failure).asRuntimeException())));
     }
 
     private static Status status(Throwable failure) {
@@ -176,14 +175,12 @@ public final class GlobalConfigCalls implements PdCalls {
         }
         String path = readable(request.getConfigPath());
         return kv.range(Op.Range.of(KeyRange.prefix(Bytes.utf8(path))))
-                .thenApply(
-                        found -> {
-                            LoadGlobalConfigResponse.Builder response =
-                                    LoadGlobalConfigResponse.newBuilder()
-                                            .setRevision(found.revision());
-                            found.pairs().forEach(pair -> response.addItems(item(pair)));
-                            return response.build();
-                        });
+                .thenApply(found -> {
+                    LoadGlobalConfigResponse.Builder response =
+                            LoadGlobalConfigResponse.newBuilder().setRevision(found.revision());
+                    found.pairs().forEach(pair -> response.addItems(item(pair)));
+                    return response.build();
+                });
     }
 
     private CompletionStage<LoadGlobalConfigResponse> named(String path, List<String> names) {
@@ -198,18 +195,16 @@ public final class GlobalConfigCalls implements PdCalls {
             items.put(
                     name,
                     kv.range(Op.Range.of(key(path, name)))
-                            .handle(
-                                    (found, failure) ->
-                                            withValue(item(name, found, failure), value)));
+                            .handle((found, failure) ->
+                                    withValue(item(name, found, failure), value)));
         }
         return CompletableFuture.allOf(items.values().toArray(CompletableFuture[]::new))
-                .thenApply(
-                        done ->
-                                response(
-                                        names.stream()
-                                                .map(items::get)
-                                                .map(CompletableFuture::join)
-                                                .toList()));
+                .thenApply(done ->
+                        response(
+                                names.stream()
+                                        .map(items::get)
+                                        .map(CompletableFuture::join)
+                                        .toList()));
     }
 
     /**

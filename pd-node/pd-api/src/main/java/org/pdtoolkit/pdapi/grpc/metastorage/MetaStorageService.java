@@ -87,16 +87,15 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
                                 0,
                                 0,
                                 false))
-                .whenComplete(
-                        (found, failure) ->
-                                answer(
-                                        client,
-                                        failure,
-                                        () -> response(found),
-                                        error ->
-                                                GetResponse.newBuilder()
-                                                        .setHeader(errorHeader(error))
-                                                        .build()));
+                .whenComplete((found, failure) ->
+                        answer(
+                                client,
+                                failure,
+                                () -> response(found),
+                                error ->
+                                        GetResponse.newBuilder()
+                                                .setHeader(errorHeader(error))
+                                                .build()));
     }
 
     @Override
@@ -108,16 +107,15 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
         Bytes key = bytes(request.getKey());
         Bytes value = bytes(request.getValue());
         kv.put(new Op.Put(key, value, request.getLease(), request.getPrevKv(), false, false))
-                .whenComplete(
-                        (put, failure) ->
-                                answer(
-                                        client,
-                                        failure,
-                                        () -> response(put),
-                                        error ->
-                                                PutResponse.newBuilder()
-                                                        .setHeader(errorHeader(error))
-                                                        .build()));
+                .whenComplete((put, failure) ->
+                        answer(
+                                client,
+                                failure,
+                                () -> response(put),
+                                error ->
+                                        PutResponse.newBuilder()
+                                                .setHeader(errorHeader(error))
+                                                .build()));
     }
 
     @Override
@@ -127,16 +125,15 @@ public final class MetaStorageService extends MetaStorageGrpc.MetaStorageImplBas
 
     private void serveDelete(DeleteRequest request, StreamObserver<DeleteResponse> client) {
         kv.delete(new Op.Delete(KeyRange.single(bytes(request.getKey())), request.getPrevKv()))
-                .whenComplete(
-                        (deleted, failure) ->
-                                answer(
-                                        client,
-                                        failure,
-                                        () -> response(deleted),
-                                        error ->
-                                                DeleteResponse.newBuilder()
-                                                        .setHeader(errorHeader(error))
-                                                        .build()));
+                .whenComplete((deleted, failure) ->
+                        answer(
+                                client,
+                                failure,
+                                () -> response(deleted),
+                                error ->
+                                        DeleteResponse.newBuilder()
+                                                .setHeader(errorHeader(error))
+                                                .build()));
     }
 
     /** Opens a watch. It survives a leader change, because every member has the same data. */

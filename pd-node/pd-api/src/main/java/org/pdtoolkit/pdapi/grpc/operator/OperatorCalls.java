@@ -59,20 +59,17 @@ public final class OperatorCalls implements PdCalls {
     private CompletionStage<GetOperatorResponse> operator(GetOperatorRequest request) {
         long id = request.getRegionId();
         return requests.findOperator(id)
-                .thenApply(
-                        operator -> {
-                            if (operator == null) {
-                                throw new ApiException(ClusterErrors.OPERATOR_NOT_FOUND);
-                            }
-                            return GetOperatorResponse.newBuilder()
-                                    .setRegionId(id)
-                                    .setDesc(ByteString.copyFromUtf8(operator.description()))
-                                    .setKind(
-                                            ByteString.copyFromUtf8(
-                                                    OperatorKind.text(operator.kinds())))
-                                    .setStatus(status(operator.status()))
-                                    .build();
-                        });
+                .thenApply(operator -> {
+                    if (operator == null) {
+                        throw new ApiException(ClusterErrors.OPERATOR_NOT_FOUND);
+                    }
+                    return GetOperatorResponse.newBuilder()
+                            .setRegionId(id)
+                            .setDesc(ByteString.copyFromUtf8(operator.description()))
+                            .setKind(ByteString.copyFromUtf8(OperatorKind.text(operator.kinds())))
+                            .setStatus(status(operator.status()))
+                            .build();
+                });
     }
 
     private static OperatorStatus status(Operator.Status status) {
@@ -88,39 +85,34 @@ public final class OperatorCalls implements PdCalls {
     private CompletionStage<ScatterRegionResponse> scatter(ScatterRegionRequest request) {
         if (request.getRegionsIdCount() == 0) {
             return requests.startOperator(legacyScatter(request))
-                    .thenApply(
-                            done ->
-                                    ScatterRegionResponse.newBuilder()
-                                            .setFinishedPercentage(100)
-                                            .build());
+                    .thenApply(done ->
+                            ScatterRegionResponse.newBuilder().setFinishedPercentage(100).build());
         }
         return scatter(
                         request.getRegionsIdList(),
                         request.getGroup(),
                         request.getRetryLimit(),
                         request.getSkipStoreLimit())
-                .thenApply(
-                        done ->
-                                ScatterRegionResponse.newBuilder()
-                                        .setFinishedPercentage(done.percentage())
-                                        .addAllFailedRegionsId(done.failures().keySet())
-                                        .build());
+                .thenApply(done ->
+                        ScatterRegionResponse.newBuilder()
+                                .setFinishedPercentage(done.percentage())
+                                .addAllFailedRegionsId(done.failures().keySet())
+                                .build());
     }
 
     private CompletableFuture<ScatterRequest> scatter(
             Collection<Long> ids, String group, long retries, boolean skipStoreLimit) {
         return requests.anyExists(ids)
-                .thenCompose(
-                        exists -> {
-                            if (!exists) {
-                                throw ids.size() == 1
-                                        ? new ApiException(
-                                                ClusterErrors.SCATTER_REGION_UNKNOWN,
-                                                Long.toUnsignedString(ids.iterator().next()))
-                                        : new ApiException(ClusterErrors.SCATTER_NOTHING);
-                            }
-                            return requests.scatter(ids, group, bounded(retries), skipStoreLimit);
-                        });
+                .thenCompose(exists -> {
+                    if (!exists) {
+                        throw ids.size() == 1
+                                ? new ApiException(
+                                        ClusterErrors.SCATTER_REGION_UNKNOWN,
+                                        Long.toUnsignedString(ids.iterator().next()))
+                                : new ApiException(ClusterErrors.SCATTER_NOTHING);
+                    }
+                    return requests.scatter(ids, group, bounded(retries), skipStoreLimit);
+                });
     }
 
     private static OperatorRequests.Request legacyScatter(ScatterRegionRequest request) {
@@ -140,12 +132,11 @@ public final class OperatorCalls implements PdCalls {
 
     private CompletionStage<SplitRegionsResponse> split(SplitRegionsRequest request) {
         return split(request.getSplitKeysList(), request.getRetryLimit())
-                .thenApply(
-                        done ->
-                                SplitRegionsResponse.newBuilder()
-                                        .setFinishedPercentage(done.percentage())
-                                        .addAllRegionsId(done.newRegions())
-                                        .build());
+                .thenApply(done ->
+                        SplitRegionsResponse.newBuilder()
+                                .setFinishedPercentage(done.percentage())
+                                .addAllRegionsId(done.newRegions())
+                                .build());
     }
 
     private CompletableFuture<SplitRequest> split(List<ByteString> keys, long retries) {
@@ -155,21 +146,18 @@ public final class OperatorCalls implements PdCalls {
     private CompletionStage<SplitAndScatterRegionsResponse> splitAndScatter(
             SplitAndScatterRegionsRequest request) {
         return split(request.getSplitKeysList(), request.getRetryLimit())
-                .thenCompose(
-                        split ->
-                                scatter(
-                                                split.newRegions(),
-                                                request.getGroup(),
-                                                request.getRetryLimit(),
-                                                false)
-                                        .thenApply(
-                                                scattered ->
-                                                        SplitAndScatterRegionsResponse.newBuilder()
-                                                                .addAllRegionsId(split.newRegions())
-                                                                .setSplitFinishedPercentage(
-                                                                        split.percentage())
-                                                                .setScatterFinishedPercentage(
-                                                                        scattered.percentage())
-                                                                .build()));
+                .thenCompose(split ->
+                        scatter(
+                                        split.newRegions(),
+                                        request.getGroup(),
+                                        request.getRetryLimit(),
+                                        false)
+                                .thenApply(scattered ->
+                                        SplitAndScatterRegionsResponse.newBuilder()
+                                                .addAllRegionsId(split.newRegions())
+                                                .setSplitFinishedPercentage(split.percentage())
+                                                .setScatterFinishedPercentage(
+                                                        scattered.percentage())
+                                                .build()));
     }
 }

@@ -49,22 +49,20 @@ public final class SplitCalls implements PdCalls {
     private CompletionStage<AskSplitResponse> askSplit(AskSplitRequest request) {
         Region region = present(request.hasRegion(), request.getRegion());
         return splits.approve(region, SplitReason.ADMIN, 1)
-                .thenApply(
-                        split ->
-                                AskSplitResponse.newBuilder()
-                                        .setNewRegionId(split.get(0).getNewRegionId())
-                                        .addAllNewPeerIds(split.get(0).getNewPeerIdsList())
-                                        .build());
+                .thenApply(split ->
+                        AskSplitResponse.newBuilder()
+                                .setNewRegionId(split.get(0).getNewRegionId())
+                                .addAllNewPeerIds(split.get(0).getNewPeerIdsList())
+                                .build());
     }
 
     private CompletionStage<AskBatchSplitResponse> askBatchSplit(AskBatchSplitRequest request) {
         return splits.requireBatchSplit()
-                .thenCompose(
-                        supported ->
-                                splits.approve(
-                                        present(request.hasRegion(), request.getRegion()),
-                                        request.getReason(),
-                                        request.getSplitCount()))
+                .thenCompose(supported ->
+                        splits.approve(
+                                present(request.hasRegion(), request.getRegion()),
+                                request.getReason(),
+                                request.getSplitCount()))
                 .thenApply(split -> AskBatchSplitResponse.newBuilder().addAllIds(split).build());
     }
 

@@ -36,7 +36,7 @@ final class BatchScan {
                 requireNoHoles(span, some, limit);
             }
             for (Region region : some) {
-                boolean again = !found.isEmpty() && found.get(found.size() - 1).id() == region.id();
+                boolean again = !found.isEmpty() && found.getLast().id() == region.id();
                 if (!again) {
                     found.add(region);
                 }

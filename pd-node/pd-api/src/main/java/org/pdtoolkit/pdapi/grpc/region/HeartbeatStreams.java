@@ -153,13 +153,12 @@ public final class HeartbeatStreams {
                 RegionHeartbeatResponse.newBuilder()
                         .setHeader(ResponseHeader.newBuilder().setClusterId(cluster.clusterId()))
                         .build();
-        byStore.forEach(
-                (storeId, stream) -> {
-                    if (!stores.contains(storeId) || stores.removed(storeId)) {
-                        byStore.remove(storeId, stream);
-                    } else {
-                        stream.send(message);
-                    }
-                });
+        byStore.forEach((storeId, stream) -> {
+            if (!stores.contains(storeId) || stores.removed(storeId)) {
+                byStore.remove(storeId, stream);
+            } else {
+                stream.send(message);
+            }
+        });
     }
 }

@@ -95,16 +95,14 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
         this.streams = streams;
         this.replication = replication;
         this.client = client;
-        client.setOnCancelHandler(
-                () -> {
-                    drain(BATCH_SIZE);
-                    canceled();
-                });
+        client.setOnCancelHandler(() -> {
+            drain(BATCH_SIZE);
+            canceled();
+        });
         client.disableAutoRequest();
         afterLoad(() -> client.request(1));
-        wire.ifPresent(
-                stream ->
-                        stream.readAll((data, from, until) -> enqueue(stream, data, from, until)));
+        wire.ifPresent(stream ->
+                stream.readAll((data, from, until) -> enqueue(stream, data, from, until)));
     }
 
     /**
@@ -148,15 +146,13 @@ final class RegionHeartbeatStream implements StreamObserver<byte[]> {
     }
 
     private void scheduleDrain(WireStream stream) {
-        cluster.whenQueueHasCapacity(
-                () ->
-                        stream.nextTurn(
-                                () -> {
-                                    stream.release(drain(BATCH_SIZE));
-                                    if (!waiting.isEmpty()) {
-                                        scheduleDrain(stream);
-                                    }
-                                }));
+        cluster.whenQueueHasCapacity(() ->
+                stream.nextTurn(() -> {
+                    stream.release(drain(BATCH_SIZE));
+                    if (!waiting.isEmpty()) {
+                        scheduleDrain(stream);
+                    }
+                }));
     }
 
     /** Processes up to {@code count} queued heartbeats and returns their total size in bytes. */

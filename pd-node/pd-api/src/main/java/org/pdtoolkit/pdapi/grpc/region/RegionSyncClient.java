@@ -226,13 +226,12 @@ public final class RegionSyncClient implements AutoCloseable {
         /** Requests a message now, or once the last one is handled if too many bytes are queued. */
         private void requestNext(int bytes, CompletionStage<Void> handled) {
             boolean full = queuedBytes.addAndGet(bytes) > QUEUED_BYTES_MAX;
-            handled.thenRun(
-                    () -> {
-                        queuedBytes.addAndGet(-bytes);
-                        if (full) {
-                            server.request(1);
-                        }
-                    });
+            handled.thenRun(() -> {
+                queuedBytes.addAndGet(-bytes);
+                if (full) {
+                    server.request(1);
+                }
+            });
             if (!full) {
                 server.request(1);
             }

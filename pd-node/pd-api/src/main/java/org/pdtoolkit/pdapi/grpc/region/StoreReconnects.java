@@ -131,11 +131,9 @@ public final class StoreReconnects implements ServerInterceptor {
                             .filter(this::isOutdated)
                             .limit(leaving ? clients.size() : 1 + clients.size() / SPREAD_TICKS)
                             .toList();
-            outdated.forEach(
-                    client ->
-                            pending.put(
-                                    client.address(),
-                                    new Pending(client.known(), ticks + NOTICE_TICKS)));
+            outdated.forEach(client ->
+                    pending.put(
+                            client.address(), new Pending(client.known(), ticks + NOTICE_TICKS)));
         }
         outdated.forEach(client -> client.stream().end(RECONNECT));
         if (!outdated.isEmpty()) {
@@ -174,10 +172,9 @@ public final class StoreReconnects implements ServerInterceptor {
                                 .filter(client -> !client.stream().hasEnded())
                                 .map(Client::known),
                         pending.values().stream().map(Pending::known))
-                .anyMatch(
-                        known ->
-                                !known.containsAll(others)
-                                        && (removed || Collections.disjoint(known, others)));
+                .anyMatch(known ->
+                        !known.containsAll(others)
+                                && (removed || Collections.disjoint(known, others)));
     }
 
     @Override

@@ -87,11 +87,10 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
                 calls.history()
                         .startSync(calls.cluster(), request.getStartIndex())
                         .thenAccept(this::begin)
-                        .exceptionally(
-                                failure -> {
-                                    end(ErrorCatalogue.SERVER_NOT_STARTED.status());
-                                    return null;
-                                });
+                        .exceptionally(failure -> {
+                            end(ErrorCatalogue.SERVER_NOT_STARTED.status());
+                            return null;
+                        });
     }
 
     private synchronized void begin(RegionSyncBuffer.SyncStart start) {
@@ -150,7 +149,7 @@ final class SyncRegionsStream implements StreamObserver<SyncRegionRequest> {
     private void sendSnapshotBatch() {
         List<Region> some =
                 scanned ? List.of() : batch(all.iterator(new KeySpan(reached, Bytes.EMPTY)));
-        reached = some.isEmpty() ? Bytes.EMPTY : some.get(some.size() - 1).endKey();
+        reached = some.isEmpty() ? Bytes.EMPTY : some.getLast().endKey();
         scanned = reached.isEmpty();
         if (some.isEmpty()) {
             some = batch(missed.values().iterator());

@@ -117,11 +117,10 @@ public final class ResourceManagerService extends ResourceManagerGrpc.ResourceMa
                 client,
                 () ->
                         groups.deleteIfPresent(id)
-                                .thenApply(
-                                        done ->
-                                                DeleteResourceGroupResponse.newBuilder()
-                                                        .setBody(DONE)
-                                                        .build()));
+                                .thenApply(done ->
+                                        DeleteResourceGroupResponse.newBuilder()
+                                                .setBody(DONE)
+                                                .build()));
     }
 
     /**

@@ -90,11 +90,9 @@ public final class BootstrapCalls implements PdCalls {
                         request.getRegion().getId(),
                         Bytes.wrap(request.getRegion().toByteArray()))
                 .thenCompose(done -> onFirstStore.apply(request.getStore().getId()))
-                .thenApply(
-                        done ->
-                                BootstrapResponse.newBuilder()
-                                        .setReplicationStatus(
-                                                ReplicationStatus.getDefaultInstance())
-                                        .build());
+                .thenApply(done ->
+                        BootstrapResponse.newBuilder()
+                                .setReplicationStatus(ReplicationStatus.getDefaultInstance())
+                                .build());
     }
 }

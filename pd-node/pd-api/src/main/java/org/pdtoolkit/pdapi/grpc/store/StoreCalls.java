@@ -141,9 +141,8 @@ public final class StoreCalls implements PdCalls {
         return registration
                 .register(store)
                 .thenCompose(done -> replication.status())
-                .thenApply(
-                        status ->
-                                PutStoreResponse.newBuilder().setReplicationStatus(status).build());
+                .thenApply(status ->
+                        PutStoreResponse.newBuilder().setReplicationStatus(status).build());
     }
 
     private CompletionStage<StoreHeartbeatResponse> heartbeat(StoreHeartbeatRequest request) {

@@ -77,9 +77,8 @@ public final class AllocatorCalls implements PdCalls {
             GetDCLocationInfoRequest request) {
         return datacentres
                 .registerAllocator(request.getDcLocation())
-                .handle(
-                        (introduction, failure) ->
-                                failure == null ? response(introduction) : refusal(failure));
+                .handle((introduction, failure) ->
+                        failure == null ? response(introduction) : refusal(failure));
     }
 
     private static GetDCLocationInfoResponse response(Registration introduction) {

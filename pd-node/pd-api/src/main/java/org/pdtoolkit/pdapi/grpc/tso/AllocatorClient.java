@@ -95,13 +95,12 @@ public final class AllocatorClient implements AllocatorPeers, AutoCloseable {
                 PDGrpc.newStub(channels.to(target))
                         .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         call.accept(member, observer(target, answer));
-        return answer.thenApply(
-                response -> {
-                    if (headerOf.apply(response).hasError()) {
-                        throw failure(headerOf.apply(response).getError().getMessage());
-                    }
-                    return result.apply(response);
-                });
+        return answer.thenApply(response -> {
+            if (headerOf.apply(response).hasError()) {
+                throw failure(headerOf.apply(response).getError().getMessage());
+            }
+            return result.apply(response);
+        });
     }
 
     private static <A> StreamObserver<A> observer(Member target, CompletableFuture<A> answer) {

@@ -79,14 +79,12 @@ public final class ClusterTimestampCalls implements PdCalls {
             SetExternalTimestampRequest request) {
         long wanted = request.getTimestamp();
         return oracle.allocateGlobalTimestamps(1)
-                .thenCompose(
-                        global -> {
-                            if (Long.compareUnsigned(wanted, global) <= 0
-                                    && !identity.bootstrapped()) {
-                                throw new ApiException(ClusterErrors.EXTERNAL_TIMESTAMP_TOO_EARLY);
-                            }
-                            return timestamps.external(wanted, global);
-                        })
+                .thenCompose(global -> {
+                    if (Long.compareUnsigned(wanted, global) <= 0 && !identity.bootstrapped()) {
+                        throw new ApiException(ClusterErrors.EXTERNAL_TIMESTAMP_TOO_EARLY);
+                    }
+                    return timestamps.external(wanted, global);
+                })
                 .thenApply(done -> SetExternalTimestampResponse.getDefaultInstance());
     }
 
@@ -96,10 +94,9 @@ public final class ClusterTimestampCalls implements PdCalls {
      */
     private CompletionStage<GetMinTSResponse> minimum(GetMinTSRequest request) {
         return oracle.allocateGlobalTimestamps(1)
-                .thenApply(
-                        now ->
-                                GetMinTSResponse.newBuilder()
-                                        .setTimestamp(TimestampMessages.builder(now))
-                                        .build());
+                .thenApply(now ->
+                        GetMinTSResponse.newBuilder()
+                                .setTimestamp(TimestampMessages.builder(now))
+                                .build());
     }
 }

@@ -83,12 +83,8 @@ public final class TsoCalls implements PdCalls {
                     if (tuning.throttleHeartbeats()) {
                         wire.ifPresent(WireStream::prioritize);
                     }
-                    return ServerCalls.<TsoRequest, TsoResponse>asyncBidiStreamingCall(
-                                    client ->
-                                            stream(
-                                                    client,
-                                                    wire,
-                                                    new TsoRelay(channels, call, metadata)))
+                    return ServerCalls.<TsoRequest, TsoResponse>asyncBidiStreamingCall(client ->
+                                    stream(client, wire, new TsoRelay(channels, call, metadata)))
                             .startCall(call, metadata);
                 });
     }

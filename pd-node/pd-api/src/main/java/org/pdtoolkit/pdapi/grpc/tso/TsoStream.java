@@ -259,9 +259,8 @@ final class TsoStream implements StreamObserver<TsoRequest> {
         var unused =
                 timestamps
                         .allocateGlobalTimestamps(count)
-                        .whenComplete(
-                                (last, failure) ->
-                                        onGlobalTimestamp(request, count, last, failure));
+                        .whenComplete((last, failure) ->
+                                onGlobalTimestamp(request, count, last, failure));
     }
 
     private synchronized void onGlobalTimestamp(

@@ -42,10 +42,9 @@ public final class AuditEndpoints implements HttpEndpoints {
         }
         boolean serializable = Query.first(call, "serializable").equals("true");
         return store.read(before, (int) Math.min(limit, AuditStore.KEPT_MAX), serializable)
-                .thenApply(
-                        records ->
-                                HttpResponses.tree(
-                                        200, records.stream().map(AuditEndpoints::toJson).toList()))
+                .thenApply(records ->
+                        HttpResponses.tree(
+                                200, records.stream().map(AuditEndpoints::toJson).toList()))
                 .exceptionally(FailureReplies::failed);
     }
 

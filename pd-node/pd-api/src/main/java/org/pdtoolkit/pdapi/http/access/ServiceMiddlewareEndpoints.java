@@ -119,11 +119,10 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
         long began = System.nanoTime();
         try {
             return endpoint.get()
-                    .whenComplete(
-                            (reply, failure) -> {
-                                release.run();
-                                times.record(name, call, began, System.nanoTime());
-                            });
+                    .whenComplete((reply, failure) -> {
+                        release.run();
+                        times.record(name, call, began, System.nanoTime());
+                    });
         } catch (RuntimeException e) {
             release.run();
             throw e;
@@ -270,11 +269,10 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
                                             : limit.withConcurrency(concurrency.longValue());
                             return before.with(section, before.limits(section).with(name, limit));
                         })
-                .thenApply(
-                        after -> {
-                            boolean gone = after.limits(section).of(name).isUnlimited();
-                            return text(200, subject + (gone ? " is deleted." : " is updated."));
-                        })
+                .thenApply(after -> {
+                    boolean gone = after.limits(section).of(name).isUnlimited();
+                    return text(200, subject + (gone ? " is deleted." : " is updated."));
+                })
                 .exceptionally(ServiceMiddlewareEndpoints::failed);
     }
 }

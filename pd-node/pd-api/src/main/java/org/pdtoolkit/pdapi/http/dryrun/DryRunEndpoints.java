@@ -84,16 +84,15 @@ public final class DryRunEndpoints implements HttpEndpoints {
         DryRun run = runs.get();
         AtomicBoolean supported = new AtomicBoolean();
         Router router = router(run);
-        router.withFilter(
-                (request, route, endpoint) -> {
-                    supported.set(
-                            ApiRoute.of(request.method(), route)
-                                    .filter(found -> found.details().containsKey("dry-run"))
-                                    .isPresent());
-                    return supported.get()
-                            ? endpoint.get()
-                            : CompletableFuture.completedFuture(HttpReply.empty(404));
-                });
+        router.withFilter((request, route, endpoint) -> {
+            supported.set(
+                    ApiRoute.of(request.method(), route)
+                            .filter(found -> found.details().containsKey("dry-run"))
+                            .isPresent());
+            return supported.get()
+                    ? endpoint.get()
+                    : CompletableFuture.completedFuture(HttpReply.empty(404));
+        });
         CompletionStage<HttpReply> reply = router.route(calls.get(0), calls.get(0).rawPath());
         for (int i = 1; i < calls.size(); i++) {
             HttpCall call = calls.get(i);

@@ -66,14 +66,13 @@ public final class ComponentEndpoints implements HttpEndpoints {
         return kv.range(Op.Range.of(KeyRange.prefix(Bytes.utf8(prefix))).asSerializable())
                 .thenApplyAsync(
                         found ->
-                                HttpResponses.json(
-                                        json -> {
-                                            json.writeStartArray();
-                                            for (KeyValue pair : found.pairs()) {
-                                                write(json, pair.key().toUtf8(), pair.value());
-                                            }
-                                            json.writeEndArray();
-                                        }),
+                                HttpResponses.json(json -> {
+                                    json.writeStartArray();
+                                    for (KeyValue pair : found.pairs()) {
+                                        write(json, pair.key().toUtf8(), pair.value());
+                                    }
+                                    json.writeEndArray();
+                                }),
                         readers)
                 .exceptionally(FailureReplies::failed);
     }

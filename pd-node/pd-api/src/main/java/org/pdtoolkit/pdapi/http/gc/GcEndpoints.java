@@ -100,10 +100,8 @@ public final class GcEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
         return safePoints
                 .removeService(percentDecoded(variables.get(0)))
-                .thenApply(
-                        done ->
-                                HttpResponses.message(
-                                        200, "Delete service GC safepoint successfully."))
+                .thenApply(done ->
+                        HttpResponses.message(200, "Delete service GC safepoint successfully."))
                 .exceptionally(FailureReplies::failed);
     }
 

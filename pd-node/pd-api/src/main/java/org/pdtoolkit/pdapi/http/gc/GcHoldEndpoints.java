@@ -43,16 +43,15 @@ public final class GcHoldEndpoints implements HttpEndpoints {
     private static Map<String, Object> json(Optional<GcHolds.Status> held) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("held", held.isPresent());
-        held.ifPresent(
-                status -> {
-                    json.put("cause", status.hold().cause());
-                    json.put("since", Instant.ofEpochMilli(status.hold().sinceMillis()).toString());
-                    json.put("ends_at_safe_point", unsigned(status.hold().endsAt()));
-                    json.put("keyspaces", status.keyspaces());
-                    json.put(
-                            "stores_not_restarted",
-                            status.notRestarted().stream().map(GcHoldEndpoints::unsigned).toList());
-                });
+        held.ifPresent(status -> {
+            json.put("cause", status.hold().cause());
+            json.put("since", Instant.ofEpochMilli(status.hold().sinceMillis()).toString());
+            json.put("ends_at_safe_point", unsigned(status.hold().endsAt()));
+            json.put("keyspaces", status.keyspaces());
+            json.put(
+                    "stores_not_restarted",
+                    status.notRestarted().stream().map(GcHoldEndpoints::unsigned).toList());
+        });
         return json;
     }
 
@@ -62,12 +61,11 @@ public final class GcHoldEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> release(HttpCall call, List<String> variables) {
         return holds.release(Query.first(call, "force").equals("true"))
-                .thenApply(
-                        ended ->
-                                HttpResponses.message(
-                                        200,
-                                        ended
-                                                ? "The stores receive the GC safe point again."
-                                                : "The GC safe point is not held."));
+                .thenApply(ended ->
+                        HttpResponses.message(
+                                200,
+                                ended
+                                        ? "The stores receive the GC safe point again."
+                                        : "The GC safe point is not held."));
     }
 }

@@ -104,12 +104,11 @@ public final class EventEndpoints implements HttpEndpoints {
                                 "after", "the 'next' of a page", EventQuery.Cursor::parse, null));
         boolean replicated =
                 given.value("replicated", "true or false", EventEndpoints::isTrue, false);
-        return queries.submit(
-                () -> {
-                    EventQuery.Page page =
-                            query.run(history, replicated ? history.replicated() : List.of());
-                    return HttpResponses.json(json -> write(json, page));
-                });
+        return queries.submit(() -> {
+            EventQuery.Page page =
+                    query.run(history, replicated ? history.replicated() : List.of());
+            return HttpResponses.json(json -> write(json, page));
+        });
     }
 
     private static EventKind kind(String text) {

@@ -71,12 +71,11 @@ public final class HeatEndpoints implements HttpEndpoints {
         KeySpan keys = new KeySpan(key(given, "start_key"), key(given, "end_key"));
         long step =
                 given.value("step", "1 ms to 366 days, in milliseconds", HeatEndpoints::step, 1L);
-        return queries.submit(
-                () -> {
-                    HeatHistory.Result result = history.read(since, until, keys, step);
-                    return HttpReply.of(
-                            200, HttpResponses.JSON, GoJson.compact(json -> write(json, result)));
-                });
+        return queries.submit(() -> {
+            HeatHistory.Result result = history.read(since, until, keys, step);
+            return HttpReply.of(
+                    200, HttpResponses.JSON, GoJson.compact(json -> write(json, result)));
+        });
     }
 
     private static long step(String text) {

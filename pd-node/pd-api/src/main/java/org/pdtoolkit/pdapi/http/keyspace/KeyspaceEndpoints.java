@@ -105,21 +105,20 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
         List<KeyspaceMeta> page = more ? found.subList(0, asked - 1) : found;
         String next = more ? Integer.toString(found.get(asked - 1).getId()) : "";
         return V2Api.done(
-                V2Api.json(
-                        json -> {
-                            json.writeStartObject();
-                            if (found.isEmpty()) {
-                                json.writeNullField("keyspaces");
-                            } else {
-                                json.writeArrayFieldStart("keyspaces");
-                                for (KeyspaceMeta keyspace : page) {
-                                    write(json, keyspace);
-                                }
-                                json.writeEndArray();
-                            }
-                            json.writeStringField("next_page_token", next);
-                            json.writeEndObject();
-                        }));
+                V2Api.json(json -> {
+                    json.writeStartObject();
+                    if (found.isEmpty()) {
+                        json.writeNullField("keyspaces");
+                    } else {
+                        json.writeArrayFieldStart("keyspaces");
+                        for (KeyspaceMeta keyspace : page) {
+                            write(json, keyspace);
+                        }
+                        json.writeEndArray();
+                    }
+                    json.writeStringField("next_page_token", next);
+                    json.writeEndObject();
+                }));
     }
 
     /**

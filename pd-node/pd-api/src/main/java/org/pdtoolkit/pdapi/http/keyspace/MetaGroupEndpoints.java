@@ -48,22 +48,21 @@ public final class MetaGroupEndpoints implements HttpEndpoints {
 
     private HttpReply list() {
         List<MetaServiceGroups.Group> groups = keyspaces.metaServiceGroups();
-        return V2Api.json(
-                json -> {
-                    json.writeStartArray();
-                    for (MetaServiceGroups.Group group : groups) {
-                        json.writeStartObject();
-                        json.writeStringField("id", group.id());
-                        json.writeStringField("addresses", group.addresses());
-                        json.writeObjectFieldStart("status");
-                        json.writeNumberField("assignment_count", group.keyspaces());
-                        json.writeBooleanField("enabled", group.enabled());
-                        json.writeEndObject();
-                        json.writeNumberField("assigned_keyspaces", group.keyspaces());
-                        json.writeEndObject();
-                    }
-                    json.writeEndArray();
-                });
+        return V2Api.json(json -> {
+            json.writeStartArray();
+            for (MetaServiceGroups.Group group : groups) {
+                json.writeStartObject();
+                json.writeStringField("id", group.id());
+                json.writeStringField("addresses", group.addresses());
+                json.writeObjectFieldStart("status");
+                json.writeNumberField("assignment_count", group.keyspaces());
+                json.writeBooleanField("enabled", group.enabled());
+                json.writeEndObject();
+                json.writeNumberField("assigned_keyspaces", group.keyspaces());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
     }
 
     private CompletionStage<HttpReply> change(HttpCall call, List<String> variables) {

@@ -52,66 +52,53 @@ public final class MaintenanceEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> running() {
         return tasks.running()
-                .thenApply(
-                        task ->
-                                task.map(
-                                                one ->
-                                                        compact(
-                                                                200,
-                                                                json -> {
-                                                                    json.writeStartArray();
-                                                                    write(json, one);
-                                                                    json.writeEndArray();
-                                                                }))
-                                        .orElseGet(
-                                                () ->
-                                                        V2Api.message(
-                                                                404,
-                                                                "No maintenance task is running")));
+                .thenApply(task ->
+                        task.map(one ->
+                                        compact(
+                                                200,
+                                                json -> {
+                                                    json.writeStartArray();
+                                                    write(json, one);
+                                                    json.writeEndArray();
+                                                }))
+                                .orElseGet(() ->
+                                        V2Api.message(404, "No maintenance task is running")));
     }
 
     private CompletionStage<HttpReply> running(String type) {
         return tasks.running()
-                .thenApply(
-                        task ->
-                                task.filter(one -> one.type().equals(type))
-                                        .map(one -> compact(200, json -> write(json, one)))
-                                        .orElseGet(() -> V2Api.message(404, NONE_OF_TYPE)));
+                .thenApply(task ->
+                        task.filter(one -> one.type().equals(type))
+                                .map(one -> compact(200, json -> write(json, one)))
+                                .orElseGet(() -> V2Api.message(404, NONE_OF_TYPE)));
     }
 
     private CompletionStage<HttpReply> start(HttpCall call, List<String> variables) {
         String description = new String(call.body(), StandardCharsets.UTF_8);
         return tasks.start(variables.get(0), variables.get(1), description)
-                .thenApply(
-                        other ->
-                                other.map(
-                                                task ->
-                                                        conflict(
-                                                                "Another maintenance task is"
-                                                                        + " already running",
-                                                                task))
-                                        .orElseGet(
-                                                () ->
-                                                        V2Api.message(
-                                                                200,
-                                                                "Maintenance task started"
-                                                                        + " successfully.")));
+                .thenApply(other ->
+                        other.map(task ->
+                                        conflict(
+                                                "Another maintenance task is" + " already running",
+                                                task))
+                                .orElseGet(() ->
+                                        V2Api.message(
+                                                200,
+                                                "Maintenance task started" + " successfully.")));
     }
 
     private CompletionStage<HttpReply> end(HttpCall call, List<String> variables) {
         String type = variables.get(0);
         String id = variables.get(1);
         return tasks.end(type, id)
-                .thenApply(
-                        found -> {
-                            if (found.filter(task -> task.type().equals(type)).isEmpty()) {
-                                return V2Api.message(404, NONE_OF_TYPE);
-                            }
-                            return found.get().id().equals(id)
-                                    ? V2Api.message(200, "Maintenance task deleted successfully.")
-                                    : conflict(
-                                            "Task ID does not match the current task", found.get());
-                        });
+                .thenApply(found -> {
+                    if (found.filter(task -> task.type().equals(type)).isEmpty()) {
+                        return V2Api.message(404, NONE_OF_TYPE);
+                    }
+                    return found.get().id().equals(id)
+                            ? V2Api.message(200, "Maintenance task deleted successfully.")
+                            : conflict("Task ID does not match the current task", found.get());
+                });
     }
 
     private static HttpReply conflict(String text, Task task) {

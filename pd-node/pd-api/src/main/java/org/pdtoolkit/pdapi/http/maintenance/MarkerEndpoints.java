@@ -40,14 +40,12 @@ public final class MarkerEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> marked(RestoreMarkers.Marker marker) {
         return markers.marked(marker)
-                .thenApply(
-                        marked ->
-                                HttpResponses.json(
-                                        json -> {
-                                            json.writeStartObject();
-                                            json.writeBooleanField("marked", marked);
-                                            json.writeEndObject();
-                                        }))
+                .thenApply(marked ->
+                        HttpResponses.json(json -> {
+                            json.writeStartObject();
+                            json.writeBooleanField("marked", marked);
+                            json.writeEndObject();
+                        }))
                 .exceptionally(FailureReplies::failed);
     }
 

@@ -55,17 +55,15 @@ public final class RestoreEndpoints implements HttpEndpoints {
             throw new ApiException(RequestErrors.RESTORE_VALUE, "force-use-larger");
         }
         return reset.raiseTimestamps(timestamp, forced)
-                .thenApply(
-                        lift -> {
-                            if (lift == PdRestore.ResetResult.TOO_FAR) {
-                                throw new ApiException(
-                                        RequestErrors.TIMESTAMP, "too larger than now");
-                            }
-                            if (lift == PdRestore.ResetResult.BEHIND) {
-                                throw new ApiException(RequestErrors.TIMESTAMP, "smaller than now");
-                            }
-                            return HttpResponses.message(200, "Reset ts successfully.");
-                        });
+                .thenApply(lift -> {
+                    if (lift == PdRestore.ResetResult.TOO_FAR) {
+                        throw new ApiException(RequestErrors.TIMESTAMP, "too larger than now");
+                    }
+                    if (lift == PdRestore.ResetResult.BEHIND) {
+                        throw new ApiException(RequestErrors.TIMESTAMP, "smaller than now");
+                    }
+                    return HttpResponses.message(200, "Reset ts successfully.");
+                });
     }
 
     private CompletionStage<HttpReply> liftIds(HttpCall call, List<String> variables) {
@@ -80,14 +78,12 @@ public final class RestoreEndpoints implements HttpEndpoints {
             return V2Api.done(HttpReply.of(400, PLAIN, e.getMessage()).withError(e.row()));
         }
         return reset.raiseIds(id)
-                .thenApply(
-                        raised ->
-                                raised
-                                        ? HttpReply.of(200, PLAIN, "")
-                                        : HttpReply.of(403, PLAIN, NOT_RECOVERING))
-                .exceptionally(
-                        failure ->
-                                ClusterRoutes.failed(
-                                        failure, message -> HttpReply.of(500, PLAIN, message)));
+                .thenApply(raised ->
+                        raised
+                                ? HttpReply.of(200, PLAIN, "")
+                                : HttpReply.of(403, PLAIN, NOT_RECOVERING))
+                .exceptionally(failure ->
+                        ClusterRoutes.failed(
+                                failure, message -> HttpReply.of(500, PLAIN, message)));
     }
 }

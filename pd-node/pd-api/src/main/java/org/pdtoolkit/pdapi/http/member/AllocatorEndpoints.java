@@ -44,12 +44,10 @@ public final class AllocatorEndpoints implements HttpEndpoints {
         String member = variables.get(0);
         return datacentres
                 .transferAllocator(name, member)
-                .handle(
-                        (ordered, failure) ->
-                                failure == null
-                                        ? HttpResponses.message(
-                                                200, "The transfer command is submitted.")
-                                        : refusal(failure, name, member));
+                .handle((ordered, failure) ->
+                        failure == null
+                                ? HttpResponses.message(200, "The transfer command is submitted.")
+                                : refusal(failure, name, member));
     }
 
     private static HttpReply refusal(Throwable failure, String name, String member) {

@@ -141,24 +141,22 @@ public final class CertificateEndpoints implements HttpEndpoints {
 
     private HttpReply list() {
         List<Object> own = new ArrayList<>();
-        ports.forEach(
-                (port, certificate) -> {
-                    certificate.poll();
-                    Map<String, Object> json = new LinkedHashMap<>();
-                    json.put("port", port);
-                    json.put("certificate", toJson(certificate.summary(), certificate.name()));
-                    json.put("chain", encode(certificate.chain()));
-                    json.put("earlier_fingerprints", certificate.earlier());
-                    List<String> seen = port.equals("client") ? failedCalls.get() : List.of();
-                    json.put(
-                            "problems",
-                            Stream.concat(certificate.problems().stream(), seen.stream()).toList());
-                    json.put(
-                            "restart_problems",
-                            Stream.concat(certificate.restartProblems().stream(), seen.stream())
-                                    .toList());
-                    own.add(json);
-                });
+        ports.forEach((port, certificate) -> {
+            certificate.poll();
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("port", port);
+            json.put("certificate", toJson(certificate.summary(), certificate.name()));
+            json.put("chain", encode(certificate.chain()));
+            json.put("earlier_fingerprints", certificate.earlier());
+            List<String> seen = port.equals("client") ? failedCalls.get() : List.of();
+            json.put(
+                    "problems",
+                    Stream.concat(certificate.problems().stream(), seen.stream()).toList());
+            json.put(
+                    "restart_problems",
+                    Stream.concat(certificate.restartProblems().stream(), seen.stream()).toList());
+            own.add(json);
+        });
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("ports", own);
         json.put(

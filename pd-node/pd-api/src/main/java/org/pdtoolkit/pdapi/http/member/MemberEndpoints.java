@@ -88,35 +88,27 @@ public final class MemberEndpoints implements HttpEndpoints {
             details.put(member.id(), leadership.memberDetails(member.id()));
         }
         return CompletableFuture.allOf(details.values().toArray(CompletableFuture<?>[]::new))
-                .handle(
-                        (all, failure) ->
-                                failure != null
-                                        ? FailureReplies.failed(failure)
-                                        : HttpResponses.json(
-                                                json -> {
-                                                    json.writeStartObject();
-                                                    json.writeObjectFieldStart("header");
-                                                    GoJson.unsignedField(
-                                                            json, "cluster_id", clusterId);
-                                                    json.writeEndObject();
-                                                    json.writeArrayFieldStart("members");
-                                                    for (Member member : members) {
-                                                        write(json, member, details);
-                                                    }
-                                                    json.writeEndArray();
-                                                    optional(json, "leader", leader, details);
-                                                    optional(
-                                                            json,
-                                                            "etcd_leader",
-                                                            raftLeader,
-                                                            details);
-                                                    if (loading.isPresent()) {
-                                                        json.writeBooleanField(
-                                                                "leader_loading", true);
-                                                    }
-                                                    allocators(json);
-                                                    json.writeEndObject();
-                                                }));
+                .handle((all, failure) ->
+                        failure != null
+                                ? FailureReplies.failed(failure)
+                                : HttpResponses.json(json -> {
+                                    json.writeStartObject();
+                                    json.writeObjectFieldStart("header");
+                                    GoJson.unsignedField(json, "cluster_id", clusterId);
+                                    json.writeEndObject();
+                                    json.writeArrayFieldStart("members");
+                                    for (Member member : members) {
+                                        write(json, member, details);
+                                    }
+                                    json.writeEndArray();
+                                    optional(json, "leader", leader, details);
+                                    optional(json, "etcd_leader", raftLeader, details);
+                                    if (loading.isPresent()) {
+                                        json.writeBooleanField("leader_loading", true);
+                                    }
+                                    allocators(json);
+                                    json.writeEndObject();
+                                }));
     }
 
     private CompletionStage<HttpReply> leader(HttpCall call, List<String> variables) {
@@ -131,27 +123,23 @@ public final class MemberEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> resign(HttpCall call, List<String> variables) {
         return leadership
                 .resignLeader()
-                .handle(
-                        (done, failure) ->
-                                failure == null
-                                        ? HttpResponses.message(
-                                                200, "The resign command is submitted.")
-                                        : FailureReplies.failed(failure));
+                .handle((done, failure) ->
+                        failure == null
+                                ? HttpResponses.message(200, "The resign command is submitted.")
+                                : FailureReplies.failed(failure));
     }
 
     private CompletionStage<HttpReply> transfer(HttpCall call, List<String> variables) {
         return leadership
                 .transferLeader(variables.get(0))
-                .handle(
-                        (done, failure) -> {
-                            if (failure == null) {
-                                return HttpResponses.message(
-                                        200, "The transfer command is submitted.");
-                            }
-                            return isMemberNotFound(failure)
-                                    ? HttpResponses.error(ErrorCatalogue.NO_TRANSFEREE)
-                                    : FailureReplies.failed(failure);
-                        });
+                .handle((done, failure) -> {
+                    if (failure == null) {
+                        return HttpResponses.message(200, "The transfer command is submitted.");
+                    }
+                    return isMemberNotFound(failure)
+                            ? HttpResponses.error(ErrorCatalogue.NO_TRANSFEREE)
+                            : FailureReplies.failed(failure);
+                });
     }
 
     private CompletionStage<HttpReply> setProperties(HttpCall call, List<String> variables) {
@@ -172,15 +160,14 @@ public final class MemberEndpoints implements HttpEndpoints {
         return leadership
                 .setLeaderPriority(name, body.priority().getAsInt())
                 .thenCompose(done -> onPrioritySet.apply(named.get()))
-                .handle(
-                        (done, failure) -> {
-                            if (failure == null) {
-                                return HttpResponses.message(200, "success");
-                            }
-                            return isMemberNotFound(failure)
-                                    ? HttpResponses.error(ErrorCatalogue.MEMBER_NOT_FOUND, name)
-                                    : FailureReplies.failed(failure);
-                        });
+                .handle((done, failure) -> {
+                    if (failure == null) {
+                        return HttpResponses.message(200, "success");
+                    }
+                    return isMemberNotFound(failure)
+                            ? HttpResponses.error(ErrorCatalogue.MEMBER_NOT_FOUND, name)
+                            : FailureReplies.failed(failure);
+                });
     }
 
     private CompletionStage<HttpReply> removeByName(HttpCall call, List<String> variables) {
@@ -189,11 +176,9 @@ public final class MemberEndpoints implements HttpEndpoints {
                 .filter(member -> member.name().equals(name))
                 .findFirst()
                 .map(member -> remove(member.id(), name))
-                .orElseGet(
-                        () ->
-                                CompletableFuture.completedFuture(
-                                        HttpResponses.error(
-                                                ErrorCatalogue.MEMBER_NOT_FOUND, name)));
+                .orElseGet(() ->
+                        CompletableFuture.completedFuture(
+                                HttpResponses.error(ErrorCatalogue.MEMBER_NOT_FOUND, name)));
     }
 
     private CompletionStage<HttpReply> removeById(HttpCall call, List<String> variables) {
@@ -217,11 +202,10 @@ public final class MemberEndpoints implements HttpEndpoints {
     /** A leader hands over and leaves its own removal to its successor, if it has one. */
     private CompletionStage<HttpReply> remove(long id, String shown) {
         return changes.handOverBeforeRemoval(id)
-                .thenCompose(
-                        handedOver ->
-                                handedOver
-                                        ? CompletableFuture.completedFuture(PdApi.HANDED_OVER)
-                                        : removeHere(id, shown));
+                .thenCompose(handedOver ->
+                        handedOver
+                                ? CompletableFuture.completedFuture(PdApi.HANDED_OVER)
+                                : removeHere(id, shown));
     }
 
     /**
@@ -232,11 +216,10 @@ public final class MemberEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> removeHere(long id, String shown) {
         return changes.remove(id)
                 .thenCompose(changed -> deletePriority(id))
-                .handle(
-                        (changed, failure) ->
-                                failure == null
-                                        ? HttpResponses.message(200, "removed, pd: " + shown)
-                                        : notRemoved(KvException.unwrapped(failure)));
+                .handle((changed, failure) ->
+                        failure == null
+                                ? HttpResponses.message(200, "removed, pd: " + shown)
+                                : notRemoved(KvException.unwrapped(failure)));
     }
 
     private CompletableFuture<Void> deletePriority(long id) {
@@ -269,16 +252,14 @@ public final class MemberEndpoints implements HttpEndpoints {
             healthy.add(client.ping(member));
         }
         return CompletableFuture.allOf(healthy.toArray(CompletableFuture<?>[]::new))
-                .thenApply(
-                        all ->
-                                HttpResponses.json(
-                                        json -> {
-                                            json.writeStartArray();
-                                            for (int i = 0; i < members.size(); i++) {
-                                                write(json, members.get(i), healthy.get(i).join());
-                                            }
-                                            json.writeEndArray();
-                                        }));
+                .thenApply(all ->
+                        HttpResponses.json(json -> {
+                            json.writeStartArray();
+                            for (int i = 0; i < members.size(); i++) {
+                                write(json, members.get(i), healthy.get(i).join());
+                            }
+                            json.writeEndArray();
+                        }));
     }
 
     private static void write(JsonGenerator json, Member member, boolean healthy)

@@ -69,18 +69,16 @@ public final class NamedPriorities {
                                     Compare.modRevision(byId, own == null ? 0 : own.modRevision());
                             return new Op.Txn(List.of(unchanged), writes, List.of());
                         })
-                .thenCompose(
-                        txn ->
-                                txn.success().isEmpty()
-                                        ? CompletableFuture.completedFuture(true)
-                                        : kv.write(txn).thenApply(OpResult.Txn::succeeded))
-                .handle(
-                        (done, failure) -> {
-                            if (failure != null || !done) {
-                                seen = List.of();
-                            }
-                            return null;
-                        });
+                .thenCompose(txn ->
+                        txn.success().isEmpty()
+                                ? CompletableFuture.completedFuture(true)
+                                : kv.write(txn).thenApply(OpResult.Txn::succeeded))
+                .handle((done, failure) -> {
+                    if (failure != null || !done) {
+                        seen = List.of();
+                    }
+                    return null;
+                });
     }
 
     private CompletableFuture<KeyValue> read(Bytes key) {

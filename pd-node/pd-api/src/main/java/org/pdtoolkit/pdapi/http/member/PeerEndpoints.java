@@ -67,11 +67,8 @@ public final class PeerEndpoints implements HttpEndpoints {
         Map<Long, List<String>> urls = new HashMap<>();
         try {
             JsonBody.stringMap(call)
-                    .forEach(
-                            (id, list) ->
-                                    urls.put(
-                                            Long.parseUnsignedLong(id),
-                                            List.of(list.split(",", -1))));
+                    .forEach((id, list) ->
+                            urls.put(Long.parseUnsignedLong(id), List.of(list.split(",", -1))));
             members.redirect(urls);
         } catch (NumberFormatException | KvException e) {
             return HttpResponses.message(

@@ -96,19 +96,17 @@ final class PriorityBody {
         return HttpReply.of(
                         ErrorCatalogue.BAD_JSON.httpStatus(),
                         HttpResponses.JSON,
-                        GoJson.indented(
-                                json -> {
-                                    json.writeStartObject();
-                                    json.writeStringField("code", "input");
-                                    json.writeStringField(
-                                            "msg", ErrorCatalogue.BAD_JSON.text(text));
-                                    json.writeObjectFieldStart("data");
-                                    if (offset >= 0) {
-                                        json.writeNumberField("Offset", offset);
-                                    }
-                                    json.writeEndObject();
-                                    json.writeEndObject();
-                                }))
+                        GoJson.indented(json -> {
+                            json.writeStartObject();
+                            json.writeStringField("code", "input");
+                            json.writeStringField("msg", ErrorCatalogue.BAD_JSON.text(text));
+                            json.writeObjectFieldStart("data");
+                            if (offset >= 0) {
+                                json.writeNumberField("Offset", offset);
+                            }
+                            json.writeEndObject();
+                            json.writeEndObject();
+                        }))
                 .with("TiDB-Error-Code", "input")
                 .withError(ErrorCatalogue.BAD_JSON);
     }

@@ -86,11 +86,10 @@ public final class ReadyEndpoints implements HttpEndpoints {
         return probe.health() == null
                 ? knowledge
                         .get()
-                        .thenApply(
-                                known ->
-                                        known.ready()
-                                                ? Optional.empty()
-                                                : Optional.of("regions not loaded"))
+                        .thenApply(known ->
+                                known.ready()
+                                        ? Optional.empty()
+                                        : Optional.of("regions not loaded"))
                 : checks.failureOf(probe.health())
                         .thenApply(failure -> failure.map(reason -> probe.reasonPrefix() + reason));
     }
@@ -113,13 +112,12 @@ public final class ReadyEndpoints implements HttpEndpoints {
                                 });
             }
         }
-        return lines.thenApply(
-                all -> {
-                    String text = String.join("", all);
-                    return text.contains("[-]")
-                            ? HttpReply.of(503, HttpResponses.TEXT, text)
-                            : HttpReply.of(200, HttpResponses.TEXT, (verbose ? text : "") + "ok\n");
-                });
+        return lines.thenApply(all -> {
+            String text = String.join("", all);
+            return text.contains("[-]")
+                    ? HttpReply.of(503, HttpResponses.TEXT, text)
+                    : HttpReply.of(200, HttpResponses.TEXT, (verbose ? text : "") + "ok\n");
+        });
     }
 
     /**
@@ -141,16 +139,15 @@ public final class ReadyEndpoints implements HttpEndpoints {
                             return HttpReply.of(
                                     status,
                                     HttpResponses.JSON_V2,
-                                    GoJson.indentedWide(
-                                            json -> {
-                                                json.writeStartObject();
-                                                json.writeBooleanField(
-                                                        "region_loaded",
-                                                        known.bootstrapped() && known.ready());
-                                                json.writeBooleanField(
-                                                        "is_bootstrapped", known.bootstrapped());
-                                                json.writeEndObject();
-                                            }));
+                                    GoJson.indentedWide(json -> {
+                                        json.writeStartObject();
+                                        json.writeBooleanField(
+                                                "region_loaded",
+                                                known.bootstrapped() && known.ready());
+                                        json.writeBooleanField(
+                                                "is_bootstrapped", known.bootstrapped());
+                                        json.writeEndObject();
+                                    }));
                         });
     }
 }

@@ -39,17 +39,14 @@ public final class CheckerEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> state(HttpCall call, List<String> variables) {
         return schedulers
                 .checkerPausedUntil(variables.get(0))
-                .thenApply(
-                        until -> {
-                            Map<String, Object> json = new LinkedHashMap<>();
-                            json.put("paused", until.isPresent());
-                            if (until.isPresent() && Query.has(call, "timestamp")) {
-                                json.put(
-                                        "resume_at",
-                                        SchedulerEndpoints.time(times, until.getAsLong()));
-                            }
-                            return HttpResponses.tree(200, json);
-                        });
+                .thenApply(until -> {
+                    Map<String, Object> json = new LinkedHashMap<>();
+                    json.put("paused", until.isPresent());
+                    if (until.isPresent() && Query.has(call, "timestamp")) {
+                        json.put("resume_at", SchedulerEndpoints.time(times, until.getAsLong()));
+                    }
+                    return HttpResponses.tree(200, json);
+                });
     }
 
     private CompletionStage<HttpReply> pause(HttpCall call, List<String> variables) {

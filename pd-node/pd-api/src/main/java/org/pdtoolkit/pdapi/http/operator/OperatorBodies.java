@@ -62,14 +62,13 @@ public final class OperatorBodies {
 
     private static Rule.Role role(String name) {
         return Rule.Role.of(name)
-                .orElseThrow(
-                        () ->
-                                new ApiException(
-                                        RequestErrors.OPERATOR_FIELD,
-                                        "invalid peer role '"
-                                                + name
-                                                + "': expected leader, voter,"
-                                                + " follower or learner"));
+                .orElseThrow(() ->
+                        new ApiException(
+                                RequestErrors.OPERATOR_FIELD,
+                                "invalid peer role '"
+                                        + name
+                                        + "': expected leader, voter,"
+                                        + " follower or learner"));
     }
 
     private static Request transferLeader(Map<String, Object> body) {

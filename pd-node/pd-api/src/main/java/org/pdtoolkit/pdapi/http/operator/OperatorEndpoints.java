@@ -54,21 +54,18 @@ public final class OperatorEndpoints implements HttpEndpoints {
         if (Query.has(call, "object")) {
             return operators
                     .list(kinds)
-                    .thenApply(
-                            found ->
-                                    HttpResponses.tree(
-                                            200,
-                                            found.stream().map(OperatorEndpoints::json).toList()));
+                    .thenApply(found ->
+                            HttpResponses.tree(
+                                    200, found.stream().map(OperatorEndpoints::json).toList()));
         }
         return operators
                 .summaries(kinds)
-                .thenApply(
-                        found -> {
-                            List<String> texts = found.stream().map(Summary::text).toList();
-                            // PD returns null instead of an empty list when a kind is given.
-                            return HttpResponses.tree(
-                                    200, texts.isEmpty() && !kinds.isEmpty() ? null : texts);
-                        });
+                .thenApply(found -> {
+                    List<String> texts = found.stream().map(Summary::text).toList();
+                    // PD returns null instead of an empty list when a kind is given.
+                    return HttpResponses.tree(
+                            200, texts.isEmpty() && !kinds.isEmpty() ? null : texts);
+                });
     }
 
     private static Map<String, Object> json(OperatorInfo operator) {
@@ -122,14 +119,12 @@ public final class OperatorEndpoints implements HttpEndpoints {
         long fromMillis = text.isEmpty() ? 0 : 1_000 * GoNumbers.parseLong(text, "ParseInt");
         return operators
                 .endedSince(fromMillis - times.unix(0))
-                .thenApply(
-                        ended -> {
-                            if (ended.isEmpty()) {
-                                throw new ApiException(RequestErrors.OPERATOR_NOT_FOUND);
-                            }
-                            return HttpResponses.tree(
-                                    200, ended.stream().map(this::recordText).toList());
-                        });
+                .thenApply(ended -> {
+                    if (ended.isEmpty()) {
+                        throw new ApiException(RequestErrors.OPERATOR_NOT_FOUND);
+                    }
+                    return HttpResponses.tree(200, ended.stream().map(this::recordText).toList());
+                });
     }
 
     private String recordText(Summary ended) {

@@ -89,11 +89,10 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> getConfig(HttpCall call, List<String> variables) {
         return schedulers
                 .config(variables.get(0))
-                .thenApply(
-                        config ->
-                                config == null
-                                        ? HttpReply.of(200, HttpResponses.TEXT, "not implements")
-                                        : HttpResponses.tree(200, config))
+                .thenApply(config ->
+                        config == null
+                                ? HttpReply.of(200, HttpResponses.TEXT, "not implements")
+                                : HttpResponses.tree(200, config))
                 .exceptionally(SchedulerConfigEndpoints::failed);
     }
 
@@ -109,11 +108,8 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
         boolean plain = name.equals(SchedulerType.BALANCE_HOT_REGION.text());
         return schedulers
                 .configure(name, new SchedulerOptions(input))
-                .thenApply(
-                        answer ->
-                                plain
-                                        ? HttpReply.of(200, PLAIN, answer)
-                                        : HttpResponses.tree(200, answer))
+                .thenApply(answer ->
+                        plain ? HttpReply.of(200, PLAIN, answer) : HttpResponses.tree(200, answer))
                 .exceptionally(failure -> plain ? failedAsText(failure) : failed(failure));
     }
 

@@ -75,10 +75,8 @@ public final class SchedulerEndpoints implements HttpEndpoints {
         // Return an empty list for status=disabled, because disabled schedulers are never loaded.
         return schedulers
                 .names()
-                .thenApply(
-                        names ->
-                                HttpResponses.tree(
-                                        200, status.equals("disabled") ? List.of() : names));
+                .thenApply(names ->
+                        HttpResponses.tree(200, status.equals("disabled") ? List.of() : names));
     }
 
     private List<?> json(Map<String, Schedulers.Pause> paused, boolean withTimes) {
@@ -86,14 +84,13 @@ public final class SchedulerEndpoints implements HttpEndpoints {
             return List.copyOf(paused.keySet());
         }
         List<Object> list = new ArrayList<>();
-        paused.forEach(
-                (name, pause) -> {
-                    Map<String, Object> json = new LinkedHashMap<>();
-                    json.put("name", name);
-                    json.put("paused_at", time(times, pause.since()));
-                    json.put("resume_at", time(times, pause.until()));
-                    list.add(json);
-                });
+        paused.forEach((name, pause) -> {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("name", name);
+            json.put("paused_at", time(times, pause.since()));
+            json.put("resume_at", time(times, pause.until()));
+            list.add(json);
+        });
         return list;
     }
 
@@ -109,11 +106,9 @@ public final class SchedulerEndpoints implements HttpEndpoints {
         }
         SchedulerType type =
                 SchedulerType.of(name)
-                        .orElseThrow(
-                                () ->
-                                        new ApiException(
-                                                RequestErrors.SCHEDULER_FIELD,
-                                                "unknown scheduler"));
+                        .orElseThrow(() ->
+                                new ApiException(
+                                        RequestErrors.SCHEDULER_FIELD, "unknown scheduler"));
         SchedulerOptions options = new SchedulerOptions(body);
         if (type == SchedulerType.SCATTER_RANGE) {
             try {
@@ -125,11 +120,10 @@ public final class SchedulerEndpoints implements HttpEndpoints {
         }
         return schedulers
                 .add(type, options)
-                .handle(
-                        (answer, failure) ->
-                                failure == null
-                                        ? HttpResponses.message(200, answer)
-                                        : createFailed(KvException.unwrapped(failure)));
+                .handle((answer, failure) ->
+                        failure == null
+                                ? HttpResponses.message(200, answer)
+                                : createFailed(KvException.unwrapped(failure)));
     }
 
     private static void checkRange(SchedulerOptions options) {
@@ -170,30 +164,27 @@ public final class SchedulerEndpoints implements HttpEndpoints {
         } catch (ApiException e) {
             removed = CompletableFuture.failedFuture(e);
         }
-        return removed.handle(
-                (answer, failure) -> {
-                    if (failure == null) {
-                        return HttpResponses.tree(200, null);
-                    }
-                    HttpReply usual = ClusterRoutes.failed(failure);
-                    return HttpResponses.tree(usual.status(), null).withErrorOf(usual);
-                });
+        return removed.handle((answer, failure) -> {
+            if (failure == null) {
+                return HttpResponses.tree(200, null);
+            }
+            HttpReply usual = ClusterRoutes.failed(failure);
+            return HttpResponses.tree(usual.status(), null).withErrorOf(usual);
+        });
     }
 
     private CompletionStage<HttpReply> pause(HttpCall call, List<String> variables) {
         String name = variables.get(0);
         CompletableFuture<Void> paused = schedulers.pause(name, delay(call));
-        return paused.handle(
-                (done, failure) -> {
-                    Throwable cause = failure == null ? null : KvException.unwrapped(failure);
-                    if (cause instanceof SchedulerRequestException refused) {
-                        return HttpResponses.message(500, SchedulerErrors.message(refused));
-                    }
-                    return cause == null
-                            ? HttpResponses.message(
-                                    200, "Pause or resume the scheduler successfully.")
-                            : ClusterRoutes.failed(cause);
-                });
+        return paused.handle((done, failure) -> {
+            Throwable cause = failure == null ? null : KvException.unwrapped(failure);
+            if (cause instanceof SchedulerRequestException refused) {
+                return HttpResponses.message(500, SchedulerErrors.message(refused));
+            }
+            return cause == null
+                    ? HttpResponses.message(200, "Pause or resume the scheduler successfully.")
+                    : ClusterRoutes.failed(cause);
+        });
     }
 
     /** Returns the {@code delay} field of the request body, in seconds. */
@@ -212,14 +203,13 @@ public final class SchedulerEndpoints implements HttpEndpoints {
         String name = variables.get(0);
         return schedulers
                 .diagnosis(name)
-                .thenApply(
-                        found -> {
-                            Map<String, Object> json = new LinkedHashMap<>();
-                            json.put("name", name);
-                            json.put("status", found.status().name().toLowerCase(Locale.ROOT));
-                            json.put("summary", found.summary());
-                            json.put("timestamp", times.unix(found.at()) / 1_000);
-                            return HttpResponses.tree(200, json);
-                        });
+                .thenApply(found -> {
+                    Map<String, Object> json = new LinkedHashMap<>();
+                    json.put("name", name);
+                    json.put("status", found.status().name().toLowerCase(Locale.ROOT));
+                    json.put("summary", found.summary());
+                    json.put("timestamp", times.unix(found.at()) / 1_000);
+                    return HttpResponses.tree(200, json);
+                });
     }
 }

@@ -78,15 +78,14 @@ public final class CacheEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> removeFromStorage(HttpCall call, List<String> variables) {
         return cache.removeRegion(GoNumbers.parseId(variables.get(0)), true)
-                .thenApply(
-                        known -> {
-                            if (!known) {
-                                throw new ApiException(RequestErrors.REGION_NOT_CACHED);
-                            }
-                            return HttpResponses.message(
-                                    200,
-                                    "The region is removed from server cache and region meta"
-                                            + " storage.");
-                        });
+                .thenApply(known -> {
+                    if (!known) {
+                        throw new ApiException(RequestErrors.REGION_NOT_CACHED);
+                    }
+                    return HttpResponses.message(
+                            200,
+                            "The region is removed from server cache and region meta"
+                                    + " storage.");
+                });
     }
 }

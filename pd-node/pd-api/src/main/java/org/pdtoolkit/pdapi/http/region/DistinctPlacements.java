@@ -43,38 +43,36 @@ final class DistinctPlacements {
         long[] ids = stores.stream().mapToLong(id -> id).sorted().toArray();
         LongPredicate listed = id -> Arrays.binarySearch(ids, id) >= 0;
         Map<List<Position>, Group> groups = new HashMap<>();
-        regions.each(
-                region -> {
-                    if (hasPeer(region, listed)) {
-                        groups.merge(
-                                placement(region, coarse ? listed : id -> true),
-                                new Group(region, 1),
-                                Group::merge);
-                    }
-                });
+        regions.each(region -> {
+            if (hasPeer(region, listed)) {
+                groups.merge(
+                        placement(region, coarse ? listed : id -> true),
+                        new Group(region, 1),
+                        Group::merge);
+            }
+        });
         List<Group> sorted =
                 groups.values().stream()
                         .sorted(Comparator.comparingLong(group -> group.first().id()))
                         .toList();
         byte[] body =
-                GoJson.compact(
-                        json -> {
-                            json.writeStartObject();
-                            json.writeNumberField("count", sorted.size());
-                            if (coarse) {
-                                json.writeNumberField("stores", ids.length);
-                            }
-                            json.writeArrayFieldStart("regions");
-                            for (Group group : sorted) {
-                                json.writeStartObject();
-                                GoJson.unsignedField(json, "id", group.first().id());
-                                RegionJson.peers(json, "peers", group.first().peers());
-                                json.writeNumberField("same_placement", group.count());
-                                json.writeEndObject();
-                            }
-                            json.writeEndArray();
-                            json.writeEndObject();
-                        });
+                GoJson.compact(json -> {
+                    json.writeStartObject();
+                    json.writeNumberField("count", sorted.size());
+                    if (coarse) {
+                        json.writeNumberField("stores", ids.length);
+                    }
+                    json.writeArrayFieldStart("regions");
+                    for (Group group : sorted) {
+                        json.writeStartObject();
+                        GoJson.unsignedField(json, "id", group.first().id());
+                        RegionJson.peers(json, "peers", group.first().peers());
+                        json.writeNumberField("same_placement", group.count());
+                        json.writeEndObject();
+                    }
+                    json.writeEndArray();
+                    json.writeEndObject();
+                });
         return HttpReply.of(200, "application/octet-stream", body);
     }
 

@@ -90,12 +90,10 @@ public final class HotEndpoints implements HttpEndpoints {
             }
             return statistics
                     .storeIds(ids)
-                    .thenCompose(
-                            stores ->
-                                    hottest.isEmpty()
-                                            ? CompletableFuture.completedFuture(
-                                                    all(traffic, stores))
-                                            : hottest(traffic, stores, Integer.parseInt(hottest)));
+                    .thenCompose(stores ->
+                            hottest.isEmpty()
+                                    ? CompletableFuture.completedFuture(all(traffic, stores))
+                                    : hottest(traffic, stores, Integer.parseInt(hottest)));
         };
     }
 
@@ -215,13 +213,12 @@ public final class HotEndpoints implements HttpEndpoints {
                 .thenApplyAsync(
                         byRegion -> {
                             Map<String, Object> json = new TreeMap<>();
-                            byRegion.forEach(
-                                    (region, buckets) -> {
-                                        String id = Long.toUnsignedString(region);
-                                        if (ids.isEmpty() || ids.contains(id)) {
-                                            json.put(id, json(buckets));
-                                        }
-                                    });
+                            byRegion.forEach((region, buckets) -> {
+                                String id = Long.toUnsignedString(region);
+                                if (ids.isEmpty() || ids.contains(id)) {
+                                    json.put(id, json(buckets));
+                                }
+                            });
                             return HttpResponses.tree(200, json);
                         },
                         writers);

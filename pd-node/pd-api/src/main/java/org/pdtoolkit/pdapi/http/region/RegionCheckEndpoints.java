@@ -99,14 +99,12 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> list(Condition condition) {
         return statistics
                 .survey()
-                .thenCompose(
-                        survey ->
-                                readers.submit(
-                                        () ->
-                                                RegionListPublisher.reply(
-                                                        survey.regions(condition),
-                                                        region -> region,
-                                                        readers.executor())));
+                .thenCompose(survey ->
+                        readers.submit(() ->
+                                RegionListPublisher.reply(
+                                        survey.regions(condition),
+                                        region -> region,
+                                        readers.executor())));
     }
 
     /**

@@ -222,12 +222,8 @@ public final class RegionEndpoints implements HttpEndpoints {
                     default -> throw new ApiException(RequestErrors.REGION_PART, part);
                 };
         RegionReader regions = cluster.regions();
-        return readers.submit(
-                () ->
-                        listReply(
-                                wanted == null
-                                        ? allOf(regions, store)
-                                        : matching(regions, wanted)));
+        return readers.submit(() ->
+                listReply(wanted == null ? allOf(regions, store) : matching(regions, wanted)));
     }
 
     /**
@@ -275,12 +271,11 @@ public final class RegionEndpoints implements HttpEndpoints {
     /** Returns the matching regions in key order. */
     static List<Region> matching(RegionReader regions, Predicate<Region> wanted) {
         List<Region> found = new ArrayList<>();
-        regions.each(
-                region -> {
-                    if (wanted.test(region)) {
-                        found.add(region);
-                    }
-                });
+        regions.each(region -> {
+            if (wanted.test(region)) {
+                found.add(region);
+            }
+        });
         found.sort(Comparator.comparing(Region::startKey));
         return found;
     }
@@ -294,17 +289,15 @@ public final class RegionEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> holes(HttpCall call, List<String> variables) {
         RegionReader regions = cluster.regions();
-        return readers.submit(
-                () ->
-                        HttpResponses.tree(
-                                200,
-                                regions.holes().stream()
-                                        .map(
-                                                span ->
-                                                        List.of(
-                                                                RegionJson.key(span.start()),
-                                                                RegionJson.key(span.end())))
-                                        .toList()));
+        return readers.submit(() ->
+                HttpResponses.tree(
+                        200,
+                        regions.holes().stream()
+                                .map(span ->
+                                        List.of(
+                                                RegionJson.key(span.start()),
+                                                RegionJson.key(span.end())))
+                                .toList()));
     }
 
     private HttpEndpoint largest(ToLongFunction<Region> measure) {
@@ -335,14 +328,13 @@ public final class RegionEndpoints implements HttpEndpoints {
         TreeMap<Long, Long> counts = new TreeMap<>();
         regions.each(region -> counts.merge(measure.applyAsLong(region) / bound, 1L, Long::sum));
         return counts.entrySet().stream()
-                .map(
-                        column -> {
-                            Map<String, Object> json = new LinkedHashMap<>();
-                            json.put("start", column.getKey() * bound);
-                            json.put("end", (column.getKey() + 1) * bound - 1);
-                            json.put("count", column.getValue());
-                            return (Object) json;
-                        })
+                .map(column -> {
+                    Map<String, Object> json = new LinkedHashMap<>();
+                    json.put("start", column.getKey() * bound);
+                    json.put("end", (column.getKey() + 1) * bound - 1);
+                    json.put("count", column.getValue());
+                    return (Object) json;
+                })
                 .toList();
     }
 }

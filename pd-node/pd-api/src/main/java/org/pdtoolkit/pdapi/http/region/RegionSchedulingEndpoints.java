@@ -149,12 +149,11 @@ public final class RegionSchedulingEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> scatter(HttpCall call, List<String> variables) {
         return scatterRangeOrIds(JsonBody.object(call))
-                .thenApply(
-                        result -> {
-                            Map<String, Object> json = new LinkedHashMap<>();
-                            json.put("processed-percentage", result.percentage());
-                            return HttpResponses.tree(200, json);
-                        });
+                .thenApply(result -> {
+                    Map<String, Object> json = new LinkedHashMap<>();
+                    json.put("processed-percentage", result.percentage());
+                    return HttpResponses.tree(200, json);
+                });
     }
 
     private CompletionStage<HttpReply> split(HttpCall call, List<String> variables) {
@@ -177,13 +176,12 @@ public final class RegionSchedulingEndpoints implements HttpEndpoints {
             keys.add(key(hex));
         }
         return requests.split(keys, retries(body))
-                .thenApply(
-                        result -> {
-                            Map<String, Object> json = new LinkedHashMap<>();
-                            json.put("processed-percentage", (long) result.percentage());
-                            json.put("regions-id", result.newRegions());
-                            return HttpResponses.tree(200, json);
-                        });
+                .thenApply(result -> {
+                    Map<String, Object> json = new LinkedHashMap<>();
+                    json.put("processed-percentage", (long) result.percentage());
+                    json.put("regions-id", result.newRegions());
+                    return HttpResponses.tree(200, json);
+                });
     }
 
     /**
@@ -203,30 +201,23 @@ public final class RegionSchedulingEndpoints implements HttpEndpoints {
         String group = body.get("group") instanceof String text ? text : "";
         boolean range = hasString(body, "start_key") && hasString(body, "end_key");
         return CompletableFuture.completedFuture(body)
-                .thenCompose(
-                        fields ->
-                                range
-                                        ? scatterRangeOrIds(fields)
-                                        : scatter(ids(fields, "region_ids"), group, fields))
-                .handle(
-                        (result, failure) -> {
-                            Throwable cause =
-                                    failure == null ? null : KvException.unwrapped(failure);
-                            if (ClusterRoutes.isNotBootstrapped(cause)) {
-                                return ClusterRoutes.failed(cause);
-                            }
-                            Map<String, Object> json = new LinkedHashMap<>();
-                            json.put(
-                                    "processed-percentage",
-                                    result == null ? 0L : result.percentage());
-                            Function<String, HttpReply> format =
-                                    error -> {
-                                        json.put("error", error);
-                                        return HttpResponses.tree(200, json);
-                                    };
-                            return cause == null
-                                    ? format.apply("")
-                                    : ClusterRoutes.failed(cause, format);
-                        });
+                .thenCompose(fields ->
+                        range
+                                ? scatterRangeOrIds(fields)
+                                : scatter(ids(fields, "region_ids"), group, fields))
+                .handle((result, failure) -> {
+                    Throwable cause = failure == null ? null : KvException.unwrapped(failure);
+                    if (ClusterRoutes.isNotBootstrapped(cause)) {
+                        return ClusterRoutes.failed(cause);
+                    }
+                    Map<String, Object> json = new LinkedHashMap<>();
+                    json.put("processed-percentage", result == null ? 0L : result.percentage());
+                    Function<String, HttpReply> format =
+                            error -> {
+                                json.put("error", error);
+                                return HttpResponses.tree(200, json);
+                            };
+                    return cause == null ? format.apply("") : ClusterRoutes.failed(cause, format);
+                });
     }
 }

@@ -107,12 +107,11 @@ public final class ResourceEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> controller() {
         return controller
                 .read()
-                .thenApply(
-                        settings ->
-                                HttpReply.of(
-                                        200,
-                                        HttpResponses.JSON_V2,
-                                        GoJson.indentedWide(json -> GoJson.value(json, settings))));
+                .thenApply(settings ->
+                        HttpReply.of(
+                                200,
+                                HttpResponses.JSON_V2,
+                                GoJson.indentedWide(json -> GoJson.value(json, settings))));
     }
 
     /**
@@ -193,14 +192,13 @@ public final class ResourceEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
         List<ResourceGroup> found = groups.list(keyspace(call), withStatistics(call));
         return V2Api.done(
-                V2Api.json(
-                        json -> {
-                            json.writeStartArray();
-                            for (ResourceGroup group : found) {
-                                write(json, group);
-                            }
-                            json.writeEndArray();
-                        }));
+                V2Api.json(json -> {
+                    json.writeStartArray();
+                    for (ResourceGroup group : found) {
+                        write(json, group);
+                    }
+                    json.writeEndArray();
+                }));
     }
 
     private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {

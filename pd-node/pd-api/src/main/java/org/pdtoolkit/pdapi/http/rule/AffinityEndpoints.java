@@ -108,13 +108,12 @@ public final class AffinityEndpoints implements HttpEndpoints {
         String id = variables.get(0);
         AffinityRequests.checkId(id);
         return requests.find(List.of(id))
-                .thenApply(
-                        found -> {
-                            if (found.isEmpty()) {
-                                throw new ApiException(GroupErrors.AFFINITY_UNKNOWN, id);
-                            }
-                            return tree(json(found.get(0)));
-                        });
+                .thenApply(found -> {
+                    if (found.isEmpty()) {
+                        throw new ApiException(GroupErrors.AFFINITY_UNKNOWN, id);
+                    }
+                    return tree(json(found.get(0)));
+                });
     }
 
     private CompletionStage<HttpReply> createOrDelete(HttpCall call, List<String> variables) {
@@ -129,16 +128,10 @@ public final class AffinityEndpoints implements HttpEndpoints {
                         Map.of(LIST, "map[string]handlers.CreateAffinityGroupInput"));
         Map<String, List<KeySpan>> groups = new LinkedHashMap<>();
         if (body.get(LIST) instanceof Map<?, ?> wanted) {
-            wanted.forEach(
-                    (id, group) ->
-                            groups.put(
-                                    (String) id,
-                                    spans(
-                                            typed(
-                                                    group,
-                                                    "CreateAffinityGroupInput",
-                                                    LIST + ".",
-                                                    RANGES))));
+            wanted.forEach((id, group) ->
+                    groups.put(
+                            (String) id,
+                            spans(typed(group, "CreateAffinityGroupInput", LIST + ".", RANGES))));
         }
         if (groups.isEmpty()) {
             throw new ApiException(GroupErrors.AFFINITY_CONTENT, "no affinity groups provided");

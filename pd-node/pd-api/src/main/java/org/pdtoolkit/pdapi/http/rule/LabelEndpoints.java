@@ -153,11 +153,10 @@ public final class LabelEndpoints implements HttpEndpoints {
         String id = PathDecoder.decode(variables.get(0));
         return requests.labels()
                 .thenApply(labels -> labels.at(unixMillis.getAsLong()).get(id))
-                .thenApply(
-                        rule ->
-                                rule == null
-                                        ? HttpResponses.tree(404, null)
-                                        : HttpResponses.tree(200, LabelRuleJson.toJson(rule)));
+                .thenApply(rule ->
+                        rule == null
+                                ? HttpResponses.tree(404, null)
+                                : HttpResponses.tree(200, LabelRuleJson.toJson(rule)));
     }
 
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
@@ -180,13 +179,12 @@ public final class LabelEndpoints implements HttpEndpoints {
 
     private static Object json(Map<String, String> labels) {
         List<Object> list = new ArrayList<>();
-        labels.forEach(
-                (key, value) -> {
-                    Map<String, Object> json = new LinkedHashMap<>();
-                    json.put("key", key);
-                    json.put("value", value);
-                    list.add(json);
-                });
+        labels.forEach((key, value) -> {
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("key", key);
+            json.put("value", value);
+            list.add(json);
+        });
         return list;
     }
 

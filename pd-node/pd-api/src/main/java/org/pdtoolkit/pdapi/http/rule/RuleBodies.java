@@ -131,16 +131,14 @@ final class RuleBodies {
         types.keySet().forEach(name -> fields.put(name, null));
         fields.putAll(JsonBody.object(body, "Go value of type " + struct));
         String name = struct.substring(struct.indexOf('.') + 1);
-        fields.forEach(
-                (field, value) -> {
-                    String type = types.get(field);
-                    if (value != null && type != null && !hasType(value, type)) {
-                        throw JsonBody.typeMismatch(
-                                value,
-                                "Go struct field %s.%s%s of type %s"
-                                        .formatted(name, inside, field, type));
-                    }
-                });
+        fields.forEach((field, value) -> {
+            String type = types.get(field);
+            if (value != null && type != null && !hasType(value, type)) {
+                throw JsonBody.typeMismatch(
+                        value,
+                        "Go struct field %s.%s%s of type %s".formatted(name, inside, field, type));
+            }
+        });
         return fields;
     }
 

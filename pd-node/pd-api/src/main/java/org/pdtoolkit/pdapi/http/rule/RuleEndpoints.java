@@ -147,11 +147,10 @@ public final class RuleEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> ofGroup(HttpCall call, List<String> variables) {
-        return renderInBackground(
-                rules -> {
-                    List<Rule> own = rules.ofGroup(variables.get(0));
-                    return own.isEmpty() ? null : rules(own);
-                });
+        return renderInBackground(rules -> {
+            List<Rule> own = rules.ofGroup(variables.get(0));
+            return own.isEmpty() ? null : rules(own);
+        });
     }
 
     private static long regionId(String text) {
@@ -205,14 +204,13 @@ public final class RuleEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> get(HttpCall call, List<String> variables) {
-        return render(
-                rules -> {
-                    Rule rule = rules.get(variables.get(0), variables.get(1));
-                    if (rule == null) {
-                        throw new ApiException(RequestErrors.RULE_UNKNOWN);
-                    }
-                    return RuleJson.toJson(rule);
-                });
+        return render(rules -> {
+            Rule rule = rules.get(variables.get(0), variables.get(1));
+            if (rule == null) {
+                throw new ApiException(RequestErrors.RULE_UNKNOWN);
+            }
+            return RuleJson.toJson(rule);
+        });
     }
 
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {
@@ -222,13 +220,12 @@ public final class RuleEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> group(HttpCall call, List<String> variables) {
         return requests.rules()
-                .thenApply(
-                        rules -> {
-                            RuleGroup group = rules.group(variables.get(0));
-                            return group == null
-                                    ? HttpResponses.tree(404, null)
-                                    : HttpResponses.tree(200, RuleJson.toJson(group));
-                        });
+                .thenApply(rules -> {
+                    RuleGroup group = rules.group(variables.get(0));
+                    return group == null
+                            ? HttpResponses.tree(404, null)
+                            : HttpResponses.tree(200, RuleJson.toJson(group));
+                });
     }
 
     private CompletionStage<HttpReply> setGroup(HttpCall call, List<String> variables) {

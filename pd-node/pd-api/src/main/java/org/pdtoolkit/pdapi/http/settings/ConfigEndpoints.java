@@ -122,11 +122,10 @@ public final class ConfigEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> temporary(HttpCall call, List<String> variables) {
         return config.readTemporary()
-                .thenApply(
-                        entries ->
-                                entries.entrySet().stream()
-                                        .map(entry -> toJson(entry.getKey(), entry.getValue()))
-                                        .toList())
+                .thenApply(entries ->
+                        entries.entrySet().stream()
+                                .map(entry -> toJson(entry.getKey(), entry.getValue()))
+                                .toList())
                 .thenApply(list -> HttpResponses.tree(200, list));
     }
 
@@ -168,11 +167,10 @@ public final class ConfigEndpoints implements HttpEndpoints {
         } catch (BadRequestException | ApiException e) {
             return done(ClusterRoutes.failed(e, 400));
         }
-        return answer.handle(
-                (text, failure) ->
-                        failure == null
-                                ? HttpResponses.message(200, text)
-                                : ClusterRoutes.failed(failure, 400));
+        return answer.handle((text, failure) ->
+                failure == null
+                        ? HttpResponses.message(200, text)
+                        : ClusterRoutes.failed(failure, 400));
     }
 
     private Optional<HttpReply> denial(HttpCall call, String name) {
@@ -181,23 +179,18 @@ public final class ConfigEndpoints implements HttpEndpoints {
             return Optional.empty();
         }
         // An update ignores the segments in between, and the case of the last one.
-        String setting = path.get(0) + "." + path.get(path.size() - 1);
+        String setting = path.get(0) + "." + path.getLast();
         return OWN_ROUTES.keySet().stream()
                 .filter(own -> own.equals(path.get(0)) || own.equalsIgnoreCase(setting))
                 .findAny()
-                .flatMap(
-                        own ->
-                                RoleFilter.checkAs(
-                                        call.caller(), OWN_ROUTES.get(own), "setting " + own));
+                .flatMap(own ->
+                        RoleFilter.checkAs(call.caller(), OWN_ROUTES.get(own), "setting " + own));
     }
 
     private CompletableFuture<String> setFor(Map<String, Object> values, long seconds) {
         return config.setTemporary(values, seconds)
-                .thenApply(
-                        set ->
-                                seconds == 0
-                                        ? "The ttl config is deleted."
-                                        : "The ttl config is updated.");
+                .thenApply(set ->
+                        seconds == 0 ? "The ttl config is deleted." : "The ttl config is updated.");
     }
 
     private CompletionStage<HttpReply> setSchedule(HttpCall call, List<String> variables) {
@@ -221,26 +214,19 @@ public final class ConfigEndpoints implements HttpEndpoints {
     }
 
     private static CompletionStage<HttpReply> changed(CompletionStage<Void> change, String text) {
-        return change.handle(
-                (set, failure) -> {
-                    Throwable cause = failure == null ? null : KvException.unwrapped(failure);
-                    if (cause instanceof InvalidSettingException bad) {
-                        return bad.ofDecoder()
-                                ? new BadRequestException(
-                                                new ApiException(
-                                                        ConfigErrors.VALUE, bad.getMessage()))
-                                        .reply()
-                                : HttpResponses.codedError(
-                                                500,
-                                                "internal",
-                                                bad.getMessage(),
-                                                HttpResponses.NO_DATA)
-                                        .withError(ConfigErrors.VALUE_BROKEN);
-                    }
-                    return cause == null
-                            ? HttpResponses.message(200, text)
-                            : ClusterRoutes.failed(cause);
-                });
+        return change.handle((set, failure) -> {
+            Throwable cause = failure == null ? null : KvException.unwrapped(failure);
+            if (cause instanceof InvalidSettingException bad) {
+                return bad.ofDecoder()
+                        ? new BadRequestException(
+                                        new ApiException(ConfigErrors.VALUE, bad.getMessage()))
+                                .reply()
+                        : HttpResponses.codedError(
+                                        500, "internal", bad.getMessage(), HttpResponses.NO_DATA)
+                                .withError(ConfigErrors.VALUE_BROKEN);
+            }
+            return cause == null ? HttpResponses.message(200, text) : ClusterRoutes.failed(cause);
+        });
     }
 
     private CompletionStage<HttpReply> setLabelProperty(HttpCall call, List<String> variables) {
@@ -261,21 +247,19 @@ public final class ConfigEndpoints implements HttpEndpoints {
             throw new BadRequestException(new ApiException(ConfigErrors.VERSION_MISSING));
         }
         return items.setClusterVersion(version)
-                .handle(
-                        (set, failure) -> {
-                            Throwable cause =
-                                    failure == null ? null : KvException.unwrapped(failure);
-                            if (cause instanceof ApiException refused) {
-                                return HttpResponses.codedError(
-                                                500,
-                                                "internal",
-                                                refused.getMessage(),
-                                                HttpResponses.NO_DATA)
-                                        .withError(refused.row());
-                            }
-                            return cause == null
-                                    ? HttpResponses.message(200, "The cluster version is updated.")
-                                    : ClusterRoutes.failed(cause);
-                        });
+                .handle((set, failure) -> {
+                    Throwable cause = failure == null ? null : KvException.unwrapped(failure);
+                    if (cause instanceof ApiException refused) {
+                        return HttpResponses.codedError(
+                                        500,
+                                        "internal",
+                                        refused.getMessage(),
+                                        HttpResponses.NO_DATA)
+                                .withError(refused.row());
+                    }
+                    return cause == null
+                            ? HttpResponses.message(200, "The cluster version is updated.")
+                            : ClusterRoutes.failed(cause);
+                });
     }
 }

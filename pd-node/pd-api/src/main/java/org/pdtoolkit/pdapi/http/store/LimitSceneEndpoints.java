@@ -60,15 +60,14 @@ public final class LimitSceneEndpoints implements HttpEndpoints {
     private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {
         Map<String, Long> changed = new HashMap<>();
         JsonBody.object(call)
-                .forEach(
-                        (name, value) -> {
-                            if (!(value instanceof Long rate) || rate < 0) {
-                                throw new ApiException(RequestErrors.RATE_BAD);
-                            }
-                            SCENES.stream()
-                                    .filter(name::equalsIgnoreCase)
-                                    .forEach(scene -> changed.put(scene, rate));
-                        });
+                .forEach((name, value) -> {
+                    if (!(value instanceof Long rate) || rate < 0) {
+                        throw new ApiException(RequestErrors.RATE_BAD);
+                    }
+                    SCENES.stream()
+                            .filter(name::equalsIgnoreCase)
+                            .forEach(scene -> changed.put(scene, rate));
+                });
         rates(call).putAll(changed);
         return CompletableFuture.completedFuture(
                 HttpResponses.message(200, "Set store limit scene successfully."));

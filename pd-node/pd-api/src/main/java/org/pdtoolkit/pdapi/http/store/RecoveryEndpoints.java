@@ -155,15 +155,14 @@ public final class RecoveryEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> show(HttpCall call, List<String> variables) {
         return requests.show()
-                .thenApply(
-                        events -> {
-                            List<Object> json = new ArrayList<>();
-                            events.forEach(event -> json.add(json(event)));
-                            if (events.isEmpty()) {
-                                json.add(Map.of("info", "No on-going recovery."));
-                            }
-                            return HttpResponses.tree(200, json);
-                        });
+                .thenApply(events -> {
+                    List<Object> json = new ArrayList<>();
+                    events.forEach(event -> json.add(json(event)));
+                    if (events.isEmpty()) {
+                        json.add(Map.of("info", "No on-going recovery."));
+                    }
+                    return HttpResponses.tree(200, json);
+                });
     }
 
     private Map<String, Object> json(Event event) {

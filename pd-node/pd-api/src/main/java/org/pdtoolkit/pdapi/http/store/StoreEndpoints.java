@@ -71,10 +71,9 @@ public final class StoreEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> listed(Predicate<StoreStatus> wanted) {
         return stores.all()
-                .thenApply(
-                        all ->
-                                HttpResponses.tree(
-                                        200, StoreJson.list(all.stream().filter(wanted).toList())));
+                .thenApply(all ->
+                        HttpResponses.tree(
+                                200, StoreJson.list(all.stream().filter(wanted).toList())));
     }
 
     private CompletionStage<HttpReply> all(HttpCall call, List<String> variables) {
@@ -138,22 +137,17 @@ public final class StoreEndpoints implements HttpEndpoints {
             states.add(state);
         }
         states.remove("");
-        return listed(
-                store ->
-                        states.isEmpty()
-                                || states.contains(store.stateName().toLowerCase(Locale.ROOT)));
+        return listed(store ->
+                states.isEmpty() || states.contains(store.stateName().toLowerCase(Locale.ROOT)));
     }
 
     private CompletionStage<HttpReply> byLabel(HttpCall call, List<String> variables) {
         Predicate<String> key = pattern(Query.first(call, "name"));
         Predicate<String> value = pattern(Query.first(call, "value"));
-        return listed(
-                store ->
-                        store.meta().getLabelsList().stream()
-                                .anyMatch(
-                                        label ->
-                                                key.test(label.getKey())
-                                                        && value.test(label.getValue())));
+        return listed(store ->
+                store.meta().getLabelsList().stream()
+                        .anyMatch(
+                                label -> key.test(label.getKey()) && value.test(label.getValue())));
     }
 
     /** Compiles a case-insensitive pattern that matches any substring. */
@@ -163,10 +157,9 @@ public final class StoreEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> labels(HttpCall call, List<String> variables) {
         return stores.labels()
-                .thenApply(
-                        labels ->
-                                HttpResponses.tree(
-                                        200, labels.isEmpty() ? null : StoreJson.labels(labels)));
+                .thenApply(labels ->
+                        HttpResponses.tree(
+                                200, labels.isEmpty() ? null : StoreJson.labels(labels)));
     }
 
     private static CompletionStage<HttpReply> changed(CompletionStage<Void> change, String answer) {

@@ -106,15 +106,14 @@ public record TrendEndpoints(
 
     private Map<String, Object> history(long from, Map<StoreMoves.Move, Long> moves) {
         List<Object> entries = new ArrayList<>();
-        moves.forEach(
-                (move, count) -> {
-                    Map<String, Object> entry = new LinkedHashMap<>();
-                    entry.put("from", move.from());
-                    entry.put("to", move.to());
-                    entry.put("kind", move.leader() ? "leader" : "region");
-                    entry.put("count", count);
-                    entries.add(entry);
-                });
+        moves.forEach((move, count) -> {
+            Map<String, Object> entry = new LinkedHashMap<>();
+            entry.put("from", move.from());
+            entry.put("to", move.to());
+            entry.put("kind", move.leader() ? "leader" : "region");
+            entry.put("count", count);
+            entries.add(entry);
+        });
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("start", from);
         json.put("end", TimeUnit.MILLISECONDS.toSeconds(wallMillis.getAsLong()));

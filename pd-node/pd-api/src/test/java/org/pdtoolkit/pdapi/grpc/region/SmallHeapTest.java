@@ -115,19 +115,18 @@ class SmallHeapTest {
             ServerCallStreamObserver<SyncRegionResponse> stream =
                     (ServerCallStreamObserver<SyncRegionResponse>) follower;
             int[] sent = {0};
-            stream.setOnReadyHandler(
-                    () -> {
-                        while (stream.isReady() && sent[0] < count + 1_000) {
-                            int from = sent[0];
-                            sent[0] += 1_000;
-                            // The last message is empty, which ends the full sync.
-                            List<Region> some =
-                                    IntStream.range(from, Math.min(sent[0], count))
-                                            .mapToObj(at -> SmallHeapMember.region(keys, at, 3))
-                                            .toList();
-                            stream.onNext(SyncMessages.of(some).setStartIndex(from).build());
-                        }
-                    });
+            stream.setOnReadyHandler(() -> {
+                while (stream.isReady() && sent[0] < count + 1_000) {
+                    int from = sent[0];
+                    sent[0] += 1_000;
+                    // The last message is empty, which ends the full sync.
+                    List<Region> some =
+                            IntStream.range(from, Math.min(sent[0], count))
+                                    .mapToObj(at -> SmallHeapMember.region(keys, at, 3))
+                                    .toList();
+                    stream.onNext(SyncMessages.of(some).setStartIndex(from).build());
+                }
+            });
             return new StreamObserver<>() {
                 @Override
                 public void onNext(SyncRegionRequest request) {}

@@ -224,12 +224,12 @@ class TsoStreamTest {
             delimiter = '|',
             textBlock =
                     """
-            COUNT  | TEXT
-            0      | tso count should be positive
-            # 2^32 - 1 on the wire
-            -1     | tso count 4294967295 is larger than the maximum 262144
-            262145 | tso count 262145 is larger than the maximum 262144
-            """)
+                    COUNT  | TEXT
+                    0      | tso count should be positive
+                    # 2^32 - 1 on the wire
+                    -1     | tso count 4294967295 is larger than the maximum 262144
+                    262145 | tso count 262145 is larger than the maximum 262144
+                    """)
     void countsOutsideTheBoundsEndTheStream(int count, String text) throws Exception {
         Client client = new Client();
         StreamObserver<TsoRequest> sender = PDGrpc.newStub(channel).tso(client);
@@ -324,9 +324,9 @@ class TsoStreamTest {
             delimiter = '|',
             textBlock =
                     """
-            TSO_NOT_READY | timestamp in memory isn't initialized
-            TSO_EXHAUSTED | generate tso maximum number of retries exceeded
-            """)
+                    TSO_NOT_READY | timestamp in memory isn't initialized
+                    TSO_EXHAUSTED | generate tso maximum number of retries exceeded
+                    """)
     void tenTriesAreEnough(PlacementError error, String text) throws Exception {
         AtomicInteger tries = new AtomicInteger();
         placement.timestampSource =

@@ -94,11 +94,10 @@ class TsoTuningTest {
                                 List.of(calls),
                                 MemberDialer.ofClient(Optional.empty()))
                         .services().stream()
-                                .<BindableService>map(
-                                        service ->
-                                                () ->
-                                                        ServerInterceptors.intercept(
-                                                                service, new ResponseCounter()))
+                                .<BindableService>map(service ->
+                                        () ->
+                                                ServerInterceptors.intercept(
+                                                        service, new ResponseCounter()))
                                 .toList();
         return ClientPorts.open(
                 services, call -> CompletableFuture.completedFuture(HttpReply.empty(404)));

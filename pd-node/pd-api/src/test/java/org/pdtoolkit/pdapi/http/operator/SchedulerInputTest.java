@@ -242,13 +242,13 @@ class SchedulerInputTest {
             delimiter = '|',
             quoteCharacter = '`',
             textBlock =
-                    """
-            hot-region | {'max-peer-number':-1}             | range [0, 1000000]
-            hot-region | {'min-hot-byte-rate':1e300}        | invalid min-hot-byte-rate
-            hot-region | {'great-dec-ratio':1.5}            | range [0, 1]
-            hot-region | {'history-sample-interval':'-1s'}  | range [0s, 24h0m0s]
-            leader     | {'batch':5,'ranges':[{'start-key':'62','end-key':'61'}]} | not below
-            """)
+"""
+hot-region | {'max-peer-number':-1}             | range [0, 1000000]
+hot-region | {'min-hot-byte-rate':1e300}        | invalid min-hot-byte-rate
+hot-region | {'great-dec-ratio':1.5}            | range [0, 1]
+hot-region | {'history-sample-interval':'-1s'}  | range [0s, 24h0m0s]
+leader     | {'batch':5,'ranges':[{'start-key':'62','end-key':'61'}]} | not below
+""")
     void aSettingOutsideItsRangeIsRefused(String balance, String body, String reason) {
         refused("POST /scheduler-config/balance-" + balance + "-scheduler/config", body, reason);
     }
@@ -258,13 +258,13 @@ class SchedulerInputTest {
             delimiter = '|',
             quoteCharacter = '`',
             textBlock =
-                    """
-            evict-leader       | 'store_id':1.5                                   | store id
-            grant-leader       | 'store_id':18446744073709551617                  | store id
-            shuffle-hot-region | 'limit':-3                                       | limit
-            scatter-range      | 'range_name':'r','start_key':'z','end_key':'a'   | not below
-            scatter-range      | 'range_name':'r/s','start_key':'a','end_key':'z' | URL path
-            """)
+"""
+evict-leader       | 'store_id':1.5                                   | store id
+grant-leader       | 'store_id':18446744073709551617                  | store id
+shuffle-hot-region | 'limit':-3                                       | limit
+scatter-range      | 'range_name':'r','start_key':'z','end_key':'a'   | not below
+scatter-range      | 'range_name':'r/s','start_key':'a','end_key':'z' | URL path
+""")
     void aSchedulerWithABadArgumentIsNotCreated(String type, String fields, String reason) {
         refused("POST /schedulers", "{'name':'" + type + "-scheduler'," + fields + "}", reason);
     }
@@ -275,13 +275,13 @@ class SchedulerInputTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            transfer-leader | 'to_store_id':2.5                             | to_store_id
-            remove-peer     | 'store_id':18446744073709551618               | store_id
-            transfer-region | 'to_store_ids':[1.5],'peer_roles':['leader']  | store ids
-            transfer-region | 'to_store_ids':[1],'peer_roles':['lerner']    | peer role
-            split-region    | 'policy':'usekey'                             | needs a key
-            split-region    | 'policy':'usekey','keys':['6b3131','7a']      | not inside
-            """)
+                    transfer-leader | 'to_store_id':2.5                             | to_store_id
+                    remove-peer     | 'store_id':18446744073709551618               | store_id
+                    transfer-region | 'to_store_ids':[1.5],'peer_roles':['leader']  | store ids
+                    transfer-region | 'to_store_ids':[1],'peer_roles':['lerner']    | peer role
+                    split-region    | 'policy':'usekey'                             | needs a key
+                    split-region    | 'policy':'usekey','keys':['6b3131','7a']      | not inside
+                    """)
     void anOperatorWithABadArgumentIsNotStarted(String name, String fields, String reason) {
         refused("POST /operators", "{'region_id':1,'name':'" + name + "'," + fields + "}", reason);
         assertNull(cluster.scheduling.operators().get(1));

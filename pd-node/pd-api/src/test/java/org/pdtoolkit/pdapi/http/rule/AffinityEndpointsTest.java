@@ -113,13 +113,13 @@ class AffinityEndpointsTest {
             delimiter = '|',
             quoteCharacter = '\0',
             textBlock =
-                    """
-            PUT    | /t7     | {"leader_store_id":"1"}   | leader_store_id of type uint64
-            PUT    | /t7     | {"voter_store_ids":["1"]} | voter_store_ids of type uint64
-            POST   | ?delete | {"ids":"t7"}              | ids of type []string
-            PATCH  |         | {"add":{}}                | add of type []handlers.GroupRanges
-            POST   |         | {"affinity_groups":[]}    | affinity_groups of type map[string]
-            """)
+"""
+PUT    | /t7     | {"leader_store_id":"1"}   | leader_store_id of type uint64
+PUT    | /t7     | {"voter_store_ids":["1"]} | voter_store_ids of type uint64
+POST   | ?delete | {"ids":"t7"}              | ids of type []string
+PATCH  |         | {"add":{}}                | add of type []handlers.GroupRanges
+POST   |         | {"affinity_groups":[]}    | affinity_groups of type map[string]
+""")
     void aFieldOfAnotherTypeIsNamed(String method, String path, String body, String field) {
         String answer = answer(method, path == null ? "" : path, body);
         assertTrue(answer.startsWith("400 \"[PD:gin:ErrBindJSON]json: cannot unmarshal "), answer);
@@ -148,31 +148,31 @@ class AffinityEndpointsTest {
             quoteCharacter = '\0',
             textBlock =
                     """
-            PUT    | /t7 | {"leader_store_id":4,"voter_store_ids":[1,2,3]} \
-            | 400 Content] leader must be in voter stores
-            PUT    | /t7 | {"leader_store_id":1} \
-            | 400 Content] leader_store_id and voter_store_ids are required
-            PUT    | /t7 | {"leader_store_id":1,"voter_store_ids":[1,9]} \
-            | 400 Content] store 9 does not exist
-            PUT    | /t7 | {"leader_store_id":1,"voter_store_ids":[1,1]} \
-            | 400 Content] duplicate voter store ID
-            PUT    | /t9 | {"leader_store_id":1,"voter_store_ids":[1,2,3]} \
-            | 404 NotFound]affinity group t9 not found
-            DELETE | /t7 | \
-            | 400 Content] affinity group t7 has key ranges, use force=true to delete
-            DELETE | /t9 | \
-            | 404 NotFound]affinity group t9 not found
-            GET    | /t9 | \
-            | 404 NotFound]affinity group t9 not found
-            POST   |     | {"affinity_groups":{}} \
-            | 400 Content] no affinity groups provided
-            POST   |     | {"affinity_groups":{"t7":{"ranges":[{}]}}} \
-            | 409 Exist]affinity group t7 already exists
-            POST   |     | {"affinity_groups":{"t8":{"ranges":[]}}} \
-            | 400 Content] no key ranges provided for group t8
-            POST   |     | {"affinity_groups":{"t8":{"ranges":[{}]}}} \
-            | 400 Content] key range overlaps between groups: t8 and t7
-            """)
+                    PUT    | /t7 | {"leader_store_id":4,"voter_store_ids":[1,2,3]} \
+                    | 400 Content] leader must be in voter stores
+                    PUT    | /t7 | {"leader_store_id":1} \
+                    | 400 Content] leader_store_id and voter_store_ids are required
+                    PUT    | /t7 | {"leader_store_id":1,"voter_store_ids":[1,9]} \
+                    | 400 Content] store 9 does not exist
+                    PUT    | /t7 | {"leader_store_id":1,"voter_store_ids":[1,1]} \
+                    | 400 Content] duplicate voter store ID
+                    PUT    | /t9 | {"leader_store_id":1,"voter_store_ids":[1,2,3]} \
+                    | 404 NotFound]affinity group t9 not found
+                    DELETE | /t7 | \
+                    | 400 Content] affinity group t7 has key ranges, use force=true to delete
+                    DELETE | /t9 | \
+                    | 404 NotFound]affinity group t9 not found
+                    GET    | /t9 | \
+                    | 404 NotFound]affinity group t9 not found
+                    POST   |     | {"affinity_groups":{}} \
+                    | 400 Content] no affinity groups provided
+                    POST   |     | {"affinity_groups":{"t7":{"ranges":[{}]}}} \
+                    | 409 Exist]affinity group t7 already exists
+                    POST   |     | {"affinity_groups":{"t8":{"ranges":[]}}} \
+                    | 400 Content] no key ranges provided for group t8
+                    POST   |     | {"affinity_groups":{"t8":{"ranges":[{}]}}} \
+                    | 400 Content] key range overlaps between groups: t8 and t7
+                    """)
     void aBadRequestIsRefusedAndChangesNothing(
             String method, String path, String body, String answer) {
         int written = cluster.written;

@@ -100,17 +100,17 @@ class RecoveryEndpointsTest {
             delimiter = '|',
             quoteCharacter = '\'',
             textBlock =
-                    """
-            {"stores":[1]}   | 500 | @invalid input store 1 is up and connected
-            {"stores":[9]}   | 500 | @invalid input store 9 doesn't exist
-            {"stores":[]}    | 500 | @invalid input no store specified
-            {"stores":"3"}   | 400 | Store ids are invalid
-            {"stores":[1.5]} | 400 | Store ids are invalid
-            {"stores":[3],"timeout":0}                 | 400 | timeout is invalid
-            {"stores":[3],"timeout":"5"}               | 400 | timeout is invalid
-            {"stores":[3],"plan-execution-timeout":-1} | 400 | plan-execution-timeout is invalid
-            {"stores":[3],"disable-paranoid-check":1}  | 400 | disable-paranoid-check is invalid
-            """)
+"""
+{"stores":[1]}   | 500 | @invalid input store 1 is up and connected
+{"stores":[9]}   | 500 | @invalid input store 9 doesn't exist
+{"stores":[]}    | 500 | @invalid input no store specified
+{"stores":"3"}   | 400 | Store ids are invalid
+{"stores":[1.5]} | 400 | Store ids are invalid
+{"stores":[3],"timeout":0}                 | 400 | timeout is invalid
+{"stores":[3],"timeout":"5"}               | 400 | timeout is invalid
+{"stores":[3],"plan-execution-timeout":-1} | 400 | plan-execution-timeout is invalid
+{"stores":[3],"disable-paranoid-check":1}  | 400 | disable-paranoid-check is invalid
+""")
     void whatCannotBeRecoveredIsRefused(String body, int status, String text) {
         String named = "[PD:unsaferecovery:ErrUnsafeRecoveryInvalidInput]";
         assertEquals(status + " \"" + text.replace("@", named) + '"', answer("POST", "", body));

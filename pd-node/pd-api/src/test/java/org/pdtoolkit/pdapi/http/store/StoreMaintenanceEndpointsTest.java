@@ -321,21 +321,21 @@ class StoreMaintenanceEndpointsTest {
             delimiter = '|',
             quoteCharacter = '"',
             textBlock =
-                    """
-            {'duration':'1m'}                                    | 400 | invalid store_ids
-            {'store_ids':[],'duration':'1m'}                     | 400 | invalid store_ids
-            {'store_ids':[1,-1],'duration':'1m'}                 | 400 | invalid store_ids
-            {'store_ids':['1'],'duration':'1m'}                  | 400 | invalid store_ids
-            {'store_ids':[1]}                                    | 400 | invalid duration
-            {'store_ids':[1],'duration':'30'}                    | 400 | invalid duration
-            {'store_ids':[1],'duration':'-1m'}                   | 400 | invalid duration
-            {'store_ids':[1],'duration':'169h'}                  | 400 | invalid duration
-            {'store_ids':[1],'duration':'1m','force':'yes'}      | 400 | invalid force
-            {'store_ids':[1],'duration':'1m','who':'a\\nb'}      | 400 | invalid who
-            {'store_ids':[1],'duration':'1m','dry_run':true}     | 400 | invalid body
-            {'store_ids':[1,8],'duration':'1m','force':true}     | 404 | store 8 not found
-            {'store_ids':[18446744073709551615],'duration':'1m'} | 404 | 18446744073709551615
-            """)
+"""
+{'duration':'1m'}                                    | 400 | invalid store_ids
+{'store_ids':[],'duration':'1m'}                     | 400 | invalid store_ids
+{'store_ids':[1,-1],'duration':'1m'}                 | 400 | invalid store_ids
+{'store_ids':['1'],'duration':'1m'}                  | 400 | invalid store_ids
+{'store_ids':[1]}                                    | 400 | invalid duration
+{'store_ids':[1],'duration':'30'}                    | 400 | invalid duration
+{'store_ids':[1],'duration':'-1m'}                   | 400 | invalid duration
+{'store_ids':[1],'duration':'169h'}                  | 400 | invalid duration
+{'store_ids':[1],'duration':'1m','force':'yes'}      | 400 | invalid force
+{'store_ids':[1],'duration':'1m','who':'a\\nb'}      | 400 | invalid who
+{'store_ids':[1],'duration':'1m','dry_run':true}     | 400 | invalid body
+{'store_ids':[1,8],'duration':'1m','force':true}     | 404 | store 8 not found
+{'store_ids':[18446744073709551615],'duration':'1m'} | 404 | 18446744073709551615
+""")
     void anInvalidBeginChangesNothing(String body, int status, String text) {
         assertHas(response(send("POST", "", body)), status + " ", text);
         assertInMaintenance();

@@ -179,18 +179,13 @@ public final class GlobalAllocator implements LeaderService {
                         return;
                     }
                     var unused =
-                            read.thenCompose(
-                                            found ->
-                                                    term == entered
-                                                            ? updateAllocators(found)
-                                                            : CompletableFuture.completedFuture(
-                                                                    null))
-                                    .whenComplete(
-                                            (heeded, failure) ->
-                                                    done.accept(
-                                                            failure == null
-                                                                    ? null
-                                                                    : failure.toString()));
+                            read.thenCompose(found ->
+                                            term == entered
+                                                    ? updateAllocators(found)
+                                                    : CompletableFuture.completedFuture(null))
+                                    .whenComplete((heeded, failure) ->
+                                            done.accept(
+                                                    failure == null ? null : failure.toString()));
                 });
     }
 
@@ -251,13 +246,12 @@ public final class GlobalAllocator implements LeaderService {
         syncTargets.putAll(holders);
         LeaderTerm mine = term;
         return window.advancePast(Timestamps.of(endNanos / NANOS_PER_MILLI, 0))
-                .thenAccept(
-                        passed -> {
-                            if (term == mine && appliedRevision == found.revision()) {
-                                syncTargets.keySet().retainAll(holders.keySet());
-                                standalone = syncTargets.isEmpty();
-                            }
-                        });
+                .thenAccept(passed -> {
+                    if (term == mine && appliedRevision == found.revision()) {
+                        syncTargets.keySet().retainAll(holders.keySet());
+                        standalone = syncTargets.isEmpty();
+                    }
+                });
     }
 
     // --- global timestamps
@@ -342,17 +336,15 @@ public final class GlobalAllocator implements LeaderService {
         List<Request> mine = round;
         var unused =
                 window.advancePast(above)
-                        .thenCompose(
-                                passed ->
-                                        mine == round
-                                                ? syncRange()
-                                                : CompletableFuture.completedFuture(null))
-                        .whenComplete(
-                                (done, failure) -> {
-                                    if (mine == round && failure != null) {
-                                        retry(KvException.unwrapped(failure).getMessage());
-                                    }
-                                });
+                        .thenCompose(passed ->
+                                mine == round
+                                        ? syncRange()
+                                        : CompletableFuture.completedFuture(null))
+                        .whenComplete((done, failure) -> {
+                            if (mine == round && failure != null) {
+                                retry(KvException.unwrapped(failure).getMessage());
+                            }
+                        });
     }
 
     private CompletableFuture<Void> syncRange() {
@@ -369,14 +361,13 @@ public final class GlobalAllocator implements LeaderService {
                         .map(member -> syncClient.syncMaxTimestamp(member, last))
                         .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenAccept(
-                        all -> {
-                            if (mine == round) {
-                                long millis = (time.monotonicNanos() - sentNanos) / NANOS_PER_MILLI;
-                                roundTripMillis = Math.min(millis, ROUND_TRIP_MILLIS_MAX);
-                                checkResponses(last - sum + 1, targets, answers);
-                            }
-                        });
+                .thenAccept(all -> {
+                    if (mine == round) {
+                        long millis = (time.monotonicNanos() - sentNanos) / NANOS_PER_MILLI;
+                        roundTripMillis = Math.min(millis, ROUND_TRIP_MILLIS_MAX);
+                        checkResponses(last - sum + 1, targets, answers);
+                    }
+                });
     }
 
     private void checkResponses(
@@ -433,16 +424,14 @@ public final class GlobalAllocator implements LeaderService {
         round = left;
         nextTryNanos = now + RETRY_NANOS;
         LeaderTerm mine = term;
-        reader.readAllocators(
-                (found, error) -> {
-                    if (term == mine && error == null) {
-                        var unused =
-                                updateAllocators(found)
-                                        .whenComplete((done, failure) -> trying = false);
-                    } else if (term == mine) {
-                        trying = false;
-                    }
-                });
+        reader.readAllocators((found, error) -> {
+            if (term == mine && error == null) {
+                var unused =
+                        updateAllocators(found).whenComplete((done, failure) -> trying = false);
+            } else if (term == mine) {
+                trying = false;
+            }
+        });
         if (!late.isEmpty()) {
             events.accept(new PlacementEvent.GlobalTsoTimedOut(reason));
         }
@@ -462,16 +451,15 @@ public final class GlobalAllocator implements LeaderService {
     public CompletableFuture<Registration> register(String datacentre) {
         CompletableFuture<Registration> answer = new CompletableFuture<>();
         LeaderTerm mine = term;
-        reader.read(
-                (found, error) -> {
-                    if (mine == null || term != mine) {
-                        reject(answer, PlacementError.NOT_LEADER, "not leader");
-                    } else if (error != null) {
-                        reject(answer, PlacementError.STORE, error.getMessage());
-                    } else {
-                        register(found, datacentre, answer);
-                    }
-                });
+        reader.read((found, error) -> {
+            if (mine == null || term != mine) {
+                reject(answer, PlacementError.NOT_LEADER, "not leader");
+            } else if (error != null) {
+                reject(answer, PlacementError.STORE, error.getMessage());
+            } else {
+                register(found, datacentre, answer);
+            }
+        });
         return answer;
     }
 

@@ -217,11 +217,10 @@ final class LocalAllocator {
         var unused =
                 tools.registrar()
                         .register(name)
-                        .exceptionally(
-                                failure -> {
-                                    notReady(reason(failure));
-                                    return null;
-                                });
+                        .exceptionally(failure -> {
+                            notReady(reason(failure));
+                            return null;
+                        });
     }
 
     private void campaign() {
@@ -292,22 +291,20 @@ final class LocalAllocator {
         var unused =
                 tools.registrar()
                         .register(name)
-                        .thenCompose(
-                                leader ->
-                                        term == won
-                                                ? window.advancePast(leader.timestamp())
-                                                : CompletableFuture.completedFuture(0L))
-                        .whenComplete(
-                                (passed, failure) -> {
-                                    if (term != won) {
-                                        return;
-                                    }
-                                    if (failure == null) {
-                                        serve(won);
-                                    } else {
-                                        fail(reason(failure));
-                                    }
-                                });
+                        .thenCompose(leader ->
+                                term == won
+                                        ? window.advancePast(leader.timestamp())
+                                        : CompletableFuture.completedFuture(0L))
+                        .whenComplete((passed, failure) -> {
+                            if (term != won) {
+                                return;
+                            }
+                            if (failure == null) {
+                                serve(won);
+                            } else {
+                                fail(reason(failure));
+                            }
+                        });
     }
 
     private void serve(LeaderTerm won) {

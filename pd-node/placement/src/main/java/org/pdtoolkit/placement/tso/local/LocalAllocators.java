@@ -133,21 +133,20 @@ public final class LocalAllocators {
         reading = true;
         readAgain = false;
         nextReadNanos = tools.time().monotonicNanos() + READ_NANOS;
-        reader.read(
-                (found, error) -> {
-                    reading = false;
-                    if (!running) {
-                        return;
-                    }
-                    if (error != null) {
-                        nextReadNanos = tools.time().monotonicNanos() + RETRY_NANOS;
-                    } else if (found.revision() >= known.revision()) {
-                        follow(found);
-                    }
-                    if (readAgain) {
-                        read();
-                    }
-                });
+        reader.read((found, error) -> {
+            reading = false;
+            if (!running) {
+                return;
+            }
+            if (error != null) {
+                nextReadNanos = tools.time().monotonicNanos() + RETRY_NANOS;
+            } else if (found.revision() >= known.revision()) {
+                follow(found);
+            }
+            if (readAgain) {
+                read();
+            }
+        });
     }
 
     private void follow(Datacentres found) {
@@ -158,16 +157,15 @@ public final class LocalAllocators {
             }
         }
         List<String> unused = new ArrayList<>();
-        allocators.forEach(
-                (name, allocator) -> {
-                    Datacentre datacentre = known.byName().get(name);
-                    if (datacentre == null || datacentre.members().isEmpty()) {
-                        allocator.stop();
-                        unused.add(name);
-                    } else {
-                        allocator.update(datacentre, known.revision());
-                    }
-                });
+        allocators.forEach((name, allocator) -> {
+            Datacentre datacentre = known.byName().get(name);
+            if (datacentre == null || datacentre.members().isEmpty()) {
+                allocator.stop();
+                unused.add(name);
+            } else {
+                allocator.update(datacentre, known.revision());
+            }
+        });
         unused.forEach(allocators::remove);
     }
 
@@ -177,14 +175,11 @@ public final class LocalAllocators {
         consensus.members().forEach(member -> ids.add(member.id()));
         SortedMap<String, Datacentre> all = new TreeMap<>();
         found.byName()
-                .forEach(
-                        (name, each) ->
-                                all.put(
-                                        name,
-                                        each.withMembers(
-                                                each.members().stream()
-                                                        .filter(ids::contains)
-                                                        .toList())));
+                .forEach((name, each) ->
+                        all.put(
+                                name,
+                                each.withMembers(
+                                        each.members().stream().filter(ids::contains).toList())));
         return new Datacentres(found.revision(), all);
     }
 
@@ -284,15 +279,14 @@ public final class LocalAllocators {
         List<CompletableFuture<Long>> passed = new ArrayList<>();
         List<LocalAllocator> asked = new ArrayList<>();
         List<String> names = new ArrayList<>();
-        allocators.forEach(
-                (name, allocator) -> {
-                    TimestampWindow window = allocator.window();
-                    if (window != null) {
-                        passed.add(window.advancePast(timestamp));
-                        asked.add(allocator);
-                        names.add(name);
-                    }
-                });
+        allocators.forEach((name, allocator) -> {
+            TimestampWindow window = allocator.window();
+            if (window != null) {
+                passed.add(window.advancePast(timestamp));
+                asked.add(allocator);
+                names.add(name);
+            }
+        });
         return CompletableFuture.allOf(passed.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> toSyncResult(passed, asked, names));
     }
@@ -326,60 +320,54 @@ public final class LocalAllocators {
     public CompletableFuture<Void> transfer(
             String datacentre, Member target, Supplier<CompletableFuture<?>> probe) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
-        reader.read(
-                (found, error) -> {
-                    Datacentre asked = error == null ? found.byName().get(datacentre) : null;
-                    if (error != null) {
-                        answer.completeExceptionally(store(error));
-                    } else if (asked == null) {
-                        answer.completeExceptionally(
-                                new PlacementException(
-                                        PlacementError.DATACENTRE_NOT_FOUND, datacentre));
-                    } else if (found.byName().values().stream()
-                            .noneMatch(each -> each.members().contains(target.id()))) {
-                        answer.completeExceptionally(
-                                new PlacementException(
-                                        PlacementError.MEMBER_NOT_FOUND, target.name()));
-                    } else if (asked.holder() == target.id()) {
-                        answer.complete(null);
-                    } else {
-                        pass(
-                                responding(target, probe)
-                                        .thenCompose(
-                                                up -> requestTransfer(datacentre, target.id())),
-                                answer);
-                    }
-                });
+        reader.read((found, error) -> {
+            Datacentre asked = error == null ? found.byName().get(datacentre) : null;
+            if (error != null) {
+                answer.completeExceptionally(store(error));
+            } else if (asked == null) {
+                answer.completeExceptionally(
+                        new PlacementException(PlacementError.DATACENTRE_NOT_FOUND, datacentre));
+            } else if (found.byName().values().stream()
+                    .noneMatch(each -> each.members().contains(target.id()))) {
+                answer.completeExceptionally(
+                        new PlacementException(PlacementError.MEMBER_NOT_FOUND, target.name()));
+            } else if (asked.holder() == target.id()) {
+                answer.complete(null);
+            } else {
+                pass(
+                        responding(target, probe)
+                                .thenCompose(up -> requestTransfer(datacentre, target.id())),
+                        answer);
+            }
+        });
         return answer;
     }
 
     private static CompletableFuture<Void> responding(
             Member target, Supplier<CompletableFuture<?>> probe) {
         return probe.get()
-                .handle(
-                        (response, failure) -> {
-                            if (failure == null) {
-                                return null;
-                            }
-                            throw new PlacementException(
-                                    PlacementError.STORE,
-                                    "cannot transfer the allocator: member "
-                                            + target.name()
-                                            + " is not responding; start it, or choose"
-                                            + " another member");
-                        });
+                .handle((response, failure) -> {
+                    if (failure == null) {
+                        return null;
+                    }
+                    throw new PlacementException(
+                            PlacementError.STORE,
+                            "cannot transfer the allocator: member "
+                                    + target.name()
+                                    + " is not responding; start it, or choose"
+                                    + " another member");
+                });
     }
 
     private static void pass(CompletableFuture<Void> from, CompletableFuture<Void> to) {
         var unused =
-                from.whenComplete(
-                        (done, failure) -> {
-                            if (failure == null) {
-                                to.complete(null);
-                            } else {
-                                to.completeExceptionally(KvException.unwrapped(failure));
-                            }
-                        });
+                from.whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        to.complete(null);
+                    } else {
+                        to.completeExceptionally(KvException.unwrapped(failure));
+                    }
+                });
     }
 
     /**

@@ -65,11 +65,10 @@ final class DiscoveryProtocol {
         int size = parseSize(withRetry(registry::size));
         Listing listing = withRetry(registry::list);
         checkCanRegister(listing.entries(), size);
-        withRetry(
-                () -> {
-                    registry.register(self.entry());
-                    return true;
-                });
+        withRetry(() -> {
+            registry.register(self.entry());
+            return true;
+        });
         LOG.info("registered with the discovery service: member={}", self.entry());
         listing = withRetry(registry::list);
         checkCanRegister(listing.entries(), size);
@@ -102,11 +101,10 @@ final class DiscoveryProtocol {
     }
 
     private Listing afterChange(Listing known) {
-        return withRetry(
-                () -> {
-                    registry.awaitChange(known.index());
-                    return registry.list();
-                });
+        return withRetry(() -> {
+            registry.awaitChange(known.index());
+            return registry.list();
+        });
     }
 
     private <T> T withRetry(RegistryCall<T> question) {

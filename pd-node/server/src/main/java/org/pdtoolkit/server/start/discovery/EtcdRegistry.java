@@ -82,11 +82,10 @@ final class EtcdRegistry implements Registry {
         RangeResponse found = call(channel -> kv(channel).range(request));
         List<Entry> entries = new ArrayList<>();
         found.getKvsList()
-                .forEach(
-                        kv -> {
-                            String id = kv.getKey().toStringUtf8().substring(members.length());
-                            entries.add(new Entry(id, kv.getValue().toStringUtf8().strip()));
-                        });
+                .forEach(kv -> {
+                    String id = kv.getKey().toStringUtf8().substring(members.length());
+                    entries.add(new Entry(id, kv.getValue().toStringUtf8().strip()));
+                });
         return new Listing(found.getHeader().getRevision(), entries);
     }
 
@@ -121,18 +120,17 @@ final class EtcdRegistry implements Registry {
                                         .setRangeEnd(membersEnd())
                                         .setStartRevision(revision + 1))
                         .build();
-        call(
-                channel -> {
-                    FirstChange change = new FirstChange();
-                    StreamObserver<WatchRequest> requests =
-                            WatchGrpc.newStub(with(HAS_LEADER, "true", channel)).watch(change);
-                    try {
-                        requests.onNext(request);
-                        return change.await();
-                    } finally {
-                        requests.onError(Status.CANCELLED.asRuntimeException());
-                    }
-                });
+        call(channel -> {
+            FirstChange change = new FirstChange();
+            StreamObserver<WatchRequest> requests =
+                    WatchGrpc.newStub(with(HAS_LEADER, "true", channel)).watch(change);
+            try {
+                requests.onNext(request);
+                return change.await();
+            } finally {
+                requests.onError(Status.CANCELLED.asRuntimeException());
+            }
+        });
     }
 
     /** Completes with the first event of a watch, or with its failure. */

@@ -88,11 +88,9 @@ final class SrvDiscovery {
         Optional<URI> own =
                 ownUrls.stream()
                         .filter(peer -> MemberUrl.of(peer.toString()).port() == record.port())
-                        .filter(
-                                candidate ->
-                                        sameHost(
-                                                MemberUrl.of(candidate.toString()).host(),
-                                                record.target()))
+                        .filter(candidate ->
+                                sameHost(
+                                        MemberUrl.of(candidate.toString()).host(), record.target()))
                         .findFirst();
         if (own.isPresent() && !own.get().getScheme().equals(scheme)) {
             problems.add(

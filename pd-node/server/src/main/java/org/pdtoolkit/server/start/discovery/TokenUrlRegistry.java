@@ -212,7 +212,7 @@ final class TokenUrlRegistry implements Registry {
 
     @Override
     public void close() {
-        // HttpClient has no close method in Java 17; its connections close when it is collected.
+        client.close();
     }
 
     /** Thrown for a response with an empty body. */

@@ -36,10 +36,9 @@ class RetryPauseTest {
     @Test
     void anInterruptEndsTheWaiting() {
         RetryPause interrupted =
-                new RetryPause(
-                        seconds -> {
-                            throw new InterruptedException();
-                        });
+                new RetryPause(seconds -> {
+                    throw new InterruptedException();
+                });
         assertThrows(NodeStartException.class, () -> interrupted.failure(FAILURE));
         assertTrue(Thread.interrupted());
     }

@@ -53,7 +53,7 @@ final class Faults {
             deck.addAll(List.of(Kind.values()));
             Collections.shuffle(deck, random);
         }
-        Kind kind = deck.remove(deck.size() - 1);
+        Kind kind = deck.removeLast();
         // Draw the same numbers for every kind, so that the sequence depends only on the seed.
         boolean coin = random.nextBoolean();
         Duration length = Duration.ofMillis(random.nextInt(MILLIS_MIN, MILLIS_MAX));

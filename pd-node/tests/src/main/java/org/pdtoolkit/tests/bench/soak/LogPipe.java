@@ -82,14 +82,13 @@ final class LogPipe implements AutoCloseable {
     /** Stops reading and fills the pipe with zeros, so that the member's next line blocks. */
     synchronized void stall() {
         stalled = true;
-        start(
-                () -> {
-                    try {
-                        pipe.write(new byte[FILL_BYTES]);
-                    } catch (IOException closed) {
-                        // The run has ended.
-                    }
-                });
+        start(() -> {
+            try {
+                pipe.write(new byte[FILL_BYTES]);
+            } catch (IOException closed) {
+                // The run has ended.
+            }
+        });
     }
 
     synchronized void resume() {

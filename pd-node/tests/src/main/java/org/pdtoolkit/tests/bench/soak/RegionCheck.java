@@ -52,9 +52,7 @@ final class RegionCheck {
     }
 
     private static ByteString endKey(List<Region> regions) {
-        return regions.isEmpty()
-                ? ByteString.EMPTY
-                : regions.get(regions.size() - 1).getRegion().getEndKey();
+        return regions.isEmpty() ? ByteString.EMPTY : regions.getLast().getRegion().getEndKey();
     }
 
     private static List<Region> page(SoakCluster cluster, ByteString start) {

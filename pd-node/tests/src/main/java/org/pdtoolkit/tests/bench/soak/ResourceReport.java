@@ -31,15 +31,14 @@ final class ResourceReport {
             out.println(
                     measure.label() + " over time, from 0 to " + Math.round(top) + " as " + BARS);
             StringJoiner trends = new StringJoiner(",", "\"" + measure.label() + "\":{", "}");
-            members.forEach(
-                    (member, own) -> {
-                        Trend trend = Trend.of(own, measure, measure.limit(regions));
-                        out.println("  " + member + " " + chart(own, measure, top) + " " + trend);
-                        trends.add("\"" + member + "\":" + trend.json());
-                        if (trend.isViolation()) {
-                            violations.add(measure.label() + " of " + member + " is " + trend);
-                        }
-                    });
+            members.forEach((member, own) -> {
+                Trend trend = Trend.of(own, measure, measure.limit(regions));
+                out.println("  " + member + " " + chart(own, measure, top) + " " + trend);
+                trends.add("\"" + member + "\":" + trend.json());
+                if (trend.isViolation()) {
+                    violations.add(measure.label() + " of " + member + " is " + trend);
+                }
+            });
             json.add(trends.toString());
         }
         return json.toString();

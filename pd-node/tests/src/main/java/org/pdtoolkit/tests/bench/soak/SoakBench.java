@@ -29,11 +29,10 @@ public final class SoakBench {
         // After an interrupt, leave no member behind, not even a paused one.
         Runtime.getRuntime()
                 .addShutdownHook(
-                        new Thread(
-                                () ->
-                                        ProcessHandle.current()
-                                                .children()
-                                                .forEach(ProcessHandle::destroyForcibly)));
+                        new Thread(() ->
+                                ProcessHandle.current()
+                                        .children()
+                                        .forEach(ProcessHandle::destroyForcibly)));
         boolean passed;
         try (SoakRun run = new SoakRun(options)) {
             passed = run.run().isEmpty();

@@ -310,12 +310,11 @@ final class SoakCluster implements AutoCloseable {
 
     /** Breaks the connections that this member has dialed to the others. */
     void breakOutgoing(String member) {
-        proxies.forEach(
-                (name, proxy) -> {
-                    if (!name.equals(member)) {
-                        proxy.breakConnections(member::equals);
-                    }
-                });
+        proxies.forEach((name, proxy) -> {
+            if (!name.equals(member)) {
+                proxy.breakConnections(member::equals);
+            }
+        });
     }
 
     void stallLogs() {

@@ -50,7 +50,7 @@ final class WriteCheck implements AutoCloseable {
     }
 
     void endRound() {
-        KvWriter last = writers.get(writers.size() - 1);
+        KvWriter last = writers.getLast();
         last.close();
         acknowledged += last.acknowledged();
         for (KvWriter writer : writers) {

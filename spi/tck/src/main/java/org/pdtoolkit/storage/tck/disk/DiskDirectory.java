@@ -25,7 +25,7 @@ final class DiskDirectory implements DiskNode {
     }
 
     private TreeMap<String, DiskNode> newest() {
-        return versions.get(versions.size() - 1);
+        return versions.getLast();
     }
 
     private TreeMap<String, DiskNode> nextVersion() {

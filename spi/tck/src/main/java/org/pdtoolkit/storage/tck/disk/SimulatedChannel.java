@@ -95,12 +95,11 @@ final class SimulatedChannel extends FileChannel {
     public int read(ByteBuffer target) throws IOException {
         requireReadable();
         return (int)
-                operate(
-                        () -> {
-                            int n = readAt(target, position);
-                            position += Math.max(0, n);
-                            return n;
-                        });
+                operate(() -> {
+                    int n = readAt(target, position);
+                    position += Math.max(0, n);
+                    return n;
+                });
     }
 
     @Override
@@ -150,15 +149,14 @@ final class SimulatedChannel extends FileChannel {
     public int write(ByteBuffer source) throws IOException {
         requireWritable();
         return (int)
-                operate(
-                        () -> {
-                            if (mode.append()) {
-                                position = file().size();
-                            }
-                            int n = writeAt(source, position);
-                            position += n;
-                            return n;
-                        });
+                operate(() -> {
+                    if (mode.append()) {
+                        position = file().size();
+                    }
+                    int n = writeAt(source, position);
+                    position += n;
+                    return n;
+                });
     }
 
     @Override
@@ -236,16 +234,15 @@ final class SimulatedChannel extends FileChannel {
         requireOpen();
         requireNotNegative(size);
         requireWritable();
-        operate(
-                () -> {
-                    if (size < file().size()) {
-                        disk.requireWritable(null);
-                        disk.atomicStep(false, null);
-                        file().truncate((int) size);
-                    }
-                    position = Math.min(position, size);
-                    return size;
-                });
+        operate(() -> {
+            if (size < file().size()) {
+                disk.requireWritable(null);
+                disk.atomicStep(false, null);
+                file().truncate((int) size);
+            }
+            position = Math.min(position, size);
+            return size;
+        });
         return this;
     }
 
@@ -325,16 +322,15 @@ final class SimulatedChannel extends FileChannel {
             requireWritable();
         }
         SimulatedLock lock = new SimulatedLock(this, from, size, shared);
-        operate(
-                () -> {
-                    List<SimulatedLock> held = disk.locks(node);
-                    held.removeIf(other -> !other.isValid());
-                    if (held.stream().anyMatch(other -> other.overlaps(from, size))) {
-                        throw new OverlappingFileLockException();
-                    }
-                    held.add(lock);
-                    return 0;
-                });
+        operate(() -> {
+            List<SimulatedLock> held = disk.locks(node);
+            held.removeIf(other -> !other.isValid());
+            if (held.stream().anyMatch(other -> other.overlaps(from, size))) {
+                throw new OverlappingFileLockException();
+            }
+            held.add(lock);
+            return 0;
+        });
         return lock;
     }
 

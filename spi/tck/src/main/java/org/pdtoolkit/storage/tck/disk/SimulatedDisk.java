@@ -180,14 +180,13 @@ public final class SimulatedDisk {
     private static void collect(DiskDirectory directory, Path at, Map<Path, Integer> sizes) {
         directory
                 .names()
-                .forEach(
-                        (name, node) -> {
-                            if (node instanceof DiskFile file) {
-                                sizes.put(at.resolve(name), file.size());
-                            } else {
-                                collect((DiskDirectory) node, at.resolve(name), sizes);
-                            }
-                        });
+                .forEach((name, node) -> {
+                    if (node instanceof DiskFile file) {
+                        sizes.put(at.resolve(name), file.size());
+                    } else {
+                        collect((DiskDirectory) node, at.resolve(name), sizes);
+                    }
+                });
     }
 
     /**

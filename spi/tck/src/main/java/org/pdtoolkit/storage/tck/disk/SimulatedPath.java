@@ -135,9 +135,9 @@ final class SimulatedPath implements Path {
     public SimulatedPath normalize() {
         List<String> kept = new ArrayList<>();
         for (String name : names) {
-            boolean canGoUp = !kept.isEmpty() && !kept.get(kept.size() - 1).equals("..");
+            boolean canGoUp = !kept.isEmpty() && !kept.getLast().equals("..");
             if (name.equals("..") && canGoUp) {
-                kept.remove(kept.size() - 1);
+                kept.removeLast();
             } else if (!name.equals(".") && !(name.equals("..") && absolute)) {
                 kept.add(name);
             }

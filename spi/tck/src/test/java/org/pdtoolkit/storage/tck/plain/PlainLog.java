@@ -48,23 +48,22 @@ final class PlainLog implements LogStore {
         }
 
         byte[] encode() {
-            return PlainFiles.encode(
-                    out -> {
-                        PlainFiles.put(out, metadata);
-                        out.writeLong(hard.term());
-                        out.writeLong(hard.vote());
-                        out.writeLong(hard.commit());
-                        out.writeLong(baseIndex);
-                        out.writeLong(baseTerm);
-                        out.writeInt(entries.size());
-                        for (LogRecord entry : entries) {
-                            out.writeLong(entry.term());
-                            out.writeLong(entry.index());
-                            out.writeInt(entry.kind());
-                            PlainFiles.put(out, entry.data());
-                        }
-                        out.write(new byte[garbage]);
-                    });
+            return PlainFiles.encode(out -> {
+                PlainFiles.put(out, metadata);
+                out.writeLong(hard.term());
+                out.writeLong(hard.vote());
+                out.writeLong(hard.commit());
+                out.writeLong(baseIndex);
+                out.writeLong(baseTerm);
+                out.writeInt(entries.size());
+                for (LogRecord entry : entries) {
+                    out.writeLong(entry.term());
+                    out.writeLong(entry.index());
+                    out.writeInt(entry.kind());
+                    PlainFiles.put(out, entry.data());
+                }
+                out.write(new byte[garbage]);
+            });
         }
 
         static Content decode(byte[] bytes) {

@@ -45,7 +45,7 @@ final class PlainSnapshots implements SnapshotStore {
         if (names.isEmpty()) {
             return Optional.empty();
         }
-        String newest = names.get(names.size() - 1);
+        String newest = names.getLast();
         return Optional.of(id(newest, files.read(newest)));
     }
 

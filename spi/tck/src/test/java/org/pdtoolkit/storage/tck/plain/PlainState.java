@@ -99,19 +99,18 @@ final class PlainState implements OrderedStore {
         }
 
         byte[] encode() {
-            return PlainFiles.encode(
-                    out -> {
-                        out.writeLong(applied.index());
-                        out.writeLong(applied.term());
-                        PlainFiles.put(out, applied.confState());
-                        for (Space space : Space.values()) {
-                            out.writeInt(of(space).size());
-                            for (Map.Entry<Bytes, Bytes> pair : of(space).entrySet()) {
-                                PlainFiles.put(out, pair.getKey());
-                                PlainFiles.put(out, pair.getValue());
-                            }
-                        }
-                    });
+            return PlainFiles.encode(out -> {
+                out.writeLong(applied.index());
+                out.writeLong(applied.term());
+                PlainFiles.put(out, applied.confState());
+                for (Space space : Space.values()) {
+                    out.writeInt(of(space).size());
+                    for (Map.Entry<Bytes, Bytes> pair : of(space).entrySet()) {
+                        PlainFiles.put(out, pair.getKey());
+                        PlainFiles.put(out, pair.getValue());
+                    }
+                }
+            });
         }
     }
 
