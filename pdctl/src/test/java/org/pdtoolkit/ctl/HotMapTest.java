@@ -370,6 +370,6 @@ class HotMapTest {
         assertEquals(
                 List.of("[0]", "[4194304]", "[0]"),
                 lines(HOUR + " --jq .rows[].bytes_per_second|tojson -r"));
-        assertTrue(run(HOUR + " -o json").err().contains("record only hot regions"));
+        assertTrue(run(HOUR + " -o json").err().contains("records only hot regions"));
     }
 }

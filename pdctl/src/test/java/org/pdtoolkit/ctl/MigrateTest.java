@@ -55,7 +55,7 @@ class MigrateTest extends MigrateFixture {
         }
         home.expect(0, "announced-version is set, which", check);
 
-        serve("v1/members/elections", "[]");
+        serve("v1/admin/identity", "{}");
         home.expect(0, "safe only after the way back", check);
         home.expect(0, "v0.5.0", "migrate", "pin", "tidb", archive, "pd-node");
         home.expect(0, "the way back removes the pin of pd v0.5.0", check);
@@ -83,7 +83,7 @@ class MigrateTest extends MigrateFixture {
             assertTrue(forth.out().contains(text), text + " in " + forth.out());
         }
         change("v1/gc/safepoint", "ticdc", "cdc@keyspace-1");
-        serve("v1/members/elections", "[]");
+        serve("v1/admin/identity", "{}");
         assertTrue(run("migrate", "check").out().matches("(?s).*@keyspace-1 is.*the audit log.*"));
     }
 
@@ -122,14 +122,14 @@ settings   | v1/config | 'newer-setting':1 | 'newer-setting':2
 
     @Test
     void checkBlocksOnAStoreInMaintenance() {
-        serve("v1/members/elections", "[]");
+        serve("v1/admin/identity", "{}");
         serve("v1/stores/maintenance", "{'stores':[{'store_id':1,'since':1,'expires':2}]}");
         assertFailed(7, run("migrate", "check"), "stores");
     }
 
     @Test
     void checkBlocksOnATemporarySettingOfPdNode() {
-        serve("v1/members/elections", "[]");
+        serve("v1/admin/identity", "{}");
         serve(
                 "v1/config/temporary",
                 "[{'name':'schedule.max-merge-region-size','value':'0','expires_ms':1}]");
@@ -238,7 +238,7 @@ safe points        | v1/gc/safepoint | ticdc | other
 
     @Test
     void theWayBackIsBlockedWhileTheGcSafePointOfAnyKeyspaceIsHeld() {
-        serve("v1/members/elections", "[]");
+        serve("v1/admin/identity", "{}");
         serve("v1/gc/hold", "{'held':false}");
         assertFailed(0, run("migrate", "check"));
         serve("v1/gc/hold", "{'held':true,'keyspaces':[3]}");
@@ -329,11 +329,6 @@ safe points        | v1/gc/safepoint | ticdc | other
         assertEquals(5, heartbeat.message(3).number(1));
         assertEquals(96 << 20, heartbeat.number(10));
         assertEquals(1, heartbeat.number(14), "a term that no store's heartbeat is behind");
-
-        // This pd-node would take the regions for reported ones.
-        serve("v1/members/elections", "[]");
-        assertEquals(9, run("migrate", "load-regions", file.toString()).exit());
-        assertEquals(1, sent.size());
 
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 30));
         assertEquals(2, run("migrate", "load-regions", file.toString()).exit());
@@ -457,7 +452,7 @@ safe points        | v1/gc/safepoint | ticdc | other
                     7 | plan --unit pd
                     """)
     void planPrintsNoScriptIfItCannotWork(int exit, String line) {
-        serve("v1/members/elections", "[]");
+        serve("v1/admin/identity", "{}");
         Cli cli = run(("migrate " + line).split(" "));
         assertEquals(exit, cli.exit(), cli.err());
         assertEquals("", cli.out());
@@ -493,7 +488,7 @@ safe points        | v1/gc/safepoint | ticdc | other
         serve("v1/version", "{'version':'" + version + "'}");
         assertFailed(7, run("migrate", "check"), "release");
         assertEquals(7, run("migrate", "plan", "--unit", "pd").exit());
-        serve("v1/members/elections", "[]");
+        serve("v1/admin/identity", "{}");
         assertFailed(7, run("migrate", "check", "--pd-version", version), "release");
     }
 
@@ -504,7 +499,7 @@ safe points        | v1/gc/safepoint | ticdc | other
         "evict-slow-trend-scheduler, v6.5.12, v7.1.6"
     })
     void aSchedulerThatPdServerLacksDoesNotBlockTheWayBack(String name, String lacks, String has) {
-        serve("v1/members/elections", "[]");
+        serve("v1/admin/identity", "{}");
         serve("v1/version", "{'version':'" + lacks + "'}");
         serve("v1/schedulers", "['balance-leader-scheduler','" + name + "']");
         Cli announced = run("migrate", "check");

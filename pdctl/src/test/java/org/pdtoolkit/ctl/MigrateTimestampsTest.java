@@ -28,7 +28,7 @@ class MigrateTimestampsTest {
                                             ? proto(2, proto(5, value))
                                             : proto()));
             member.get("v1/members", "{\"header\":{\"cluster_id\":7}}");
-            member.get("v1/members/elections", "[]");
+            member.get("v1/admin/identity", "{}");
             member.get("v1/ping", "");
             Cli cli = Cli.run("-u", member.url(), "migrate", "check");
             assertEquals(

@@ -52,7 +52,6 @@ class OnlyCopyTest {
             members.get(id - 1)
                     .on("GET " + MemberIdentity.PATH, 200, identity)
                     .on("GET /metrics", 200, metrics)
-                    .on(API + "members/elections", 200, "[]")
                     .on(API + "health", 200, health.toString());
         }
     }

@@ -81,7 +81,7 @@ class RecoverTest {
                                 state.contains("leader") ? 1 : 0);
         PdServer server = PdServer.start().on("GET /metrics", 200, metrics);
         if (pdNode) {
-            server.on(API + "members/elections", 200, "[]");
+            server.on(API + "admin/identity", 200, "{}");
         }
         servers.add(server);
         listed(name, server.url());

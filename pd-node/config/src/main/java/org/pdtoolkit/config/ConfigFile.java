@@ -132,7 +132,7 @@ public final class ConfigFile {
             characters += key.length();
             if (characters > EXPANDED_CHARS_MAX) {
                 throw new ConfigValueException(
-                        "configuration file %s has over 8 MiB of keys; shorten its section names"
+                        "configuration file %s has more than 8 MiB of keys; shorten their names"
                                 .formatted(file));
             }
             if (value.isObject()) {

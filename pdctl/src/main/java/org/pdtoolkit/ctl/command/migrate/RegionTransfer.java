@@ -17,7 +17,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.GrpcCall;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.LeaderRpc;
-import org.pdtoolkit.ctl.model.MemberIdentity;
 import org.pdtoolkit.ctl.model.Members;
 
 /**
@@ -135,18 +134,10 @@ final class RegionTransfer {
      * recent leader that it has synced from another member, because synced regions have no term.
      */
     private void upload(Endpoint leader) throws IOException {
-        LiveCluster cluster = new LiveCluster(client);
-        String status;
-        // Releases without this endpoint would count the regions as reported by their stores.
-        if (cluster.isPdNode() && cluster.find(MemberIdentity.PATH) == null) {
-            status = "this release of pd-node cannot load them";
-        } else {
-            GrpcCall grpc = new GrpcCall(client.connection());
-            status =
-                    file.stream(
-                            missing,
-                            heartbeats -> grpc.upload(LOAD, leader, HEARTBEAT, heartbeats));
-        }
+        GrpcCall grpc = new GrpcCall(client.connection());
+        String status =
+                file.stream(
+                        missing, heartbeats -> grpc.upload(LOAD, leader, HEARTBEAT, heartbeats));
         loaded = leader;
         boolean complete = status.isEmpty() || status.endsWith(ALL_READ);
         uploadFailure = complete ? "" : "; the saved regions were not loaded: " + status;

@@ -139,10 +139,10 @@ class VerdictTest {
     @CsvSource({
         "LEGACY LEGACY UPGRADED:MOVED, pdctl member update pd3 --peer-urls http://10.0.2.3:2380",
         "LEGACY LEGACY LEGACY:MOVED, addresses of pd3 seem to have changed. If so",
-        "LEGACY:MOVED LEGACY:MOVED, without a quorum. Upgrade pd-node",
-        "LEGACY:MOVED UPGRADED:MOVED, without a quorum. Upgrade pd-node"
+        "LEGACY:MOVED LEGACY:MOVED, without a quorum. Start the members at the old",
+        "LEGACY:MOVED UPGRADED:MOVED, without a quorum. Start the members at the old"
     })
-    void doesNotAdviseUpdateAllForOlderServers(String hosts, String expected) {
+    void doesNotAdviseUpdateAllForPdServer(String hosts, String expected) {
         String text = plan(Outage.parse(hosts).observe(), RecoverOptions.NONE).raw();
         assertTrue(text.replaceAll("\\s+", " ").contains(expected), text);
         assertFalse(text.contains("--all"), text);
