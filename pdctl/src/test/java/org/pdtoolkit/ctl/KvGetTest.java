@@ -40,6 +40,8 @@ class KvGetTest {
                     | {"tso":262144000,"time":"1970-01-01T00:00:01Z"}
                     /tidb/server/minstartts/a | 30 | tso | {"tso":0}
                     /pd/7/recovery/pending | 6964733d35 | fields | {"ids":"5"}
+                    /pd/7/events/1-a-1/tso | 00000000000003e8 00000001 61 07 | event \
+                    | {"time":"1970-01-01T00:00:01Z","member":"a","payload":"07"}
                     /pd/7/raft | 08077801 | metapb.Cluster \
                     | {"id":7,"max_peer_count":0,"field_15":[1]}
                     /pd/7/keyspaces/meta/00000001 | 120161 1801 3a060a016b120176 \
@@ -61,7 +63,15 @@ class KvGetTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raft/s/1", "config", "alloc_id", "gc/safe_point", "elections/1"})
+    @ValueSource(
+            strings = {
+                "raft/s/1",
+                "config",
+                "alloc_id",
+                "gc/safe_point",
+                "elections/1",
+                "events/1"
+            })
     void anInvalidRecordIsShownAsItIs(String path) throws IOException {
         String key = "/pd/7/" + path;
         try (EtcdServer member = serving(key, "\nxyz".getBytes(StandardCharsets.UTF_8))) {

@@ -1,5 +1,6 @@
 package org.pdtoolkit.ctl.command.kv;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -105,6 +106,7 @@ record StoredValue(String type, Object value, String expected) {
             case "tso-hex" -> tso(Long.parseUnsignedLong(value.toUtf8(), 16));
             case "fields" -> fields(value.toUtf8());
             case "election" -> election(value.toUtf8());
+            case "event" -> event(value);
             default -> ProtoSchema.decode(type, value.toArray());
         };
     }
@@ -143,6 +145,20 @@ record StoredValue(String type, Object value, String expected) {
             }
             tree.put(parts[0], parts[1]);
         }
+        return tree;
+    }
+
+    private static Map<String, Object> event(Bytes value) {
+        ByteBuffer in = value.asByteBuffer();
+        int name = Long.BYTES + Integer.BYTES;
+        int payload = value.size() < name ? -1 : name + in.getInt(in.position() + Long.BYTES);
+        if (payload < name || payload > value.size()) {
+            throw new IllegalArgumentException("expected a time and a member name");
+        }
+        Map<String, Object> tree = new LinkedHashMap<>();
+        tree.put("time", Instant.ofEpochMilli(in.getLong()).toString());
+        tree.put("member", Bytes.copyOf(value.toArray(), name, payload).toUtf8());
+        tree.put("payload", Bytes.copyOf(value.toArray(), payload, value.size()).toHex());
         return tree;
     }
 

@@ -192,7 +192,13 @@ class CrashPointTest {
             }
             case TRANSFER -> {
                 arm(victim, point);
-                transfer(cluster, first, second);
+                // The leader refuses a target that has just restarted and not yet answered it.
+                Await.until(
+                        "a transfer to " + victim.name(),
+                        () -> {
+                            transfer(cluster, first, second);
+                            return !victim.isAlive();
+                        });
             }
             case COMPACTION -> {
                 arm(victim, point);
