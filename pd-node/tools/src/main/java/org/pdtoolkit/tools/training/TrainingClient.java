@@ -3,10 +3,14 @@ package org.pdtoolkit.tools.training;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
-import java.net.URI;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.kv.group.MemberUrl;
+import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
@@ -23,6 +27,9 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
 final class TrainingClient {
     private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
+    /** Writes that are in flight together share a sync. */
+    private static final int PENDING_MAX = 64;
+
     private TrainingClient() {}
 
     /**
@@ -30,17 +37,14 @@ final class TrainingClient {
      *
      * @param args the client URL of a node without TLS, and the number of requests of each kind
      */
-    public static void main(String[] args) throws InterruptedException, StatusException {
-        URI url = URI.create(args[0]);
+    public static void main(String[] args)
+            throws ExecutionException, InterruptedException, StatusException {
         int count = Integer.parseInt(args[1]);
         ManagedChannel channel =
-                NettyChannelBuilder.forAddress(url.getHost(), url.getPort())
-                        .usePlaintext()
-                        .directExecutor()
-                        .build();
+                Outbound.grpc(MemberUrl.of(args[0])).usePlaintext().directExecutor().build();
         try {
             PDGrpc.PDBlockingV2Stub pd = PDGrpc.newBlockingV2Stub(channel);
-            KVGrpc.KVBlockingV2Stub kv = KVGrpc.newBlockingV2Stub(channel);
+            KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(channel);
             long clusterId =
                     pd.getMembers(GetMembersRequest.getDefaultInstance())
                             .getHeader()
@@ -53,12 +57,16 @@ final class TrainingClient {
                             .build();
             ByteString key = ByteString.copyFromUtf8("training");
             BlockingClientCall<TsoRequest, TsoResponse> timestamps = pd.tso();
+            Queue<Future<?>> pending = new ArrayDeque<>();
             long start = System.nanoTime();
             for (int i = 0; i < count && System.nanoTime() - start < NANOS_MAX; i++) {
                 timestamps.write(timestamp);
                 timestamps.read();
-                kv.put(PutRequest.newBuilder().setKey(key).setValue(key).build());
-                kv.range(RangeRequest.newBuilder().setKey(key).build());
+                pending.add(kv.put(PutRequest.newBuilder().setKey(key).setValue(key).build()));
+                pending.add(kv.range(RangeRequest.newBuilder().setKey(key).build()));
+                while (pending.size() > PENDING_MAX) {
+                    pending.remove().get();
+                }
             }
         } finally {
             channel.shutdownNow();
