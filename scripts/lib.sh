@@ -200,7 +200,7 @@ find_node_flags() {
     jvm_flags+=(-Dio.netty.leakDetection.level=disabled)
     # Netty's flight recorder events cannot be archived, and slow down the start.
     jvm_flags+=(-Dio.netty.jfr.enabled=false)
-    add_common_flags "$dist/pd-node.jsa"
+    add_common_flags "$dist/pd-node.jsa" "${PD_NODE_JAVA_OPTS:-}"
     yield_to_inherited_options
     # The JVM takes the last value of a flag. The node's text formats depend on the encoding.
     IFS=$' \t\r\n' read -r -d '' -a chosen \
@@ -254,7 +254,7 @@ find_ctl_flags() {
 }
 
 # Adds the flags that both programs use to jvm_flags, and sets log_flags to those of the JVM's log:
-# add_common_flags ARCHIVE.
+# add_common_flags ARCHIVE [USER_OPTIONS].
 add_common_flags() {
     local archive=$1 made_for=''
     # The locale determines how the JVM decodes arguments and file names, and the language of
@@ -265,7 +265,9 @@ add_common_flags() {
     log_flags=(-Xlog:disable '-Xlog:all=error,cds*=off,aot*=off:stderr')
     # Pass the archive only if it was created for this JVM and these jars. A JVM that rejects an
     # archive may skip its default archive too, and then starts more slowly.
-    if [[ -r $archive && -r $archive.for ]]; then
+    # The JVM does not start if the user's options choose another kind of class data.
+    local chosen="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} ${2:-}"
+    if [[ -r $archive && -r $archive.for && ! $chosen =~ -Xshare|-XX:(Shared|DumpLoadedClassList|ArchiveClassesAtExit|AOT[CM]) ]]; then
         IFS= read -r made_for <"$archive.for" || true
         if [[ $made_for == "$java_build $class_path" ]] && jars_unchanged "$archive"; then
             jvm_flags+=("-XX:AOTCache=$archive")

@@ -38,6 +38,20 @@ class OutputTest {
     }
 
     @Test
+    void theAnnouncedVersionNeverStandsForTheReleaseOfPdNode() {
+        pd.on(
+                        "GET /pd/api/v1/members",
+                        200,
+                        Bodies.members("pd2")
+                                .replaceAll("http://127.0.0.1:23.9", PdServer.unusedUrl()))
+                .on("GET /pd/api/v1/admin/identity", 200, "{}");
+
+        String table = Cli.run("-u", pd.url(), "member", "-o", "table").out();
+
+        assertTrue(table.contains("pd2") && !table.contains("v8.5.0"), table);
+    }
+
+    @Test
     void aNarrowTerminalGetsBlocksAndLosesNothing() {
         pd.on(
                 "GET /pd/api/v1/health",

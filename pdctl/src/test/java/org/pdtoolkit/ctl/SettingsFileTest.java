@@ -167,6 +167,13 @@ class SettingsFileTest {
     }
 
     @Test
+    void refusesATagThatEachValueWouldRepeat() throws IOException {
+        String values = "\n---\nb: [" + "!e!a 1,".repeat(70_000) + "]";
+        String file = "%TAG !e! tag:" + "x".repeat(500_000) + values;
+        reportsAMistakeWithItsLineAndChangesNothing(file, 2, "%TAG directive is too long");
+    }
+
+    @Test
     void exportHasNoStateSecretsOrRulesOfOtherPrograms() {
         Cli cli = export("raw");
 

@@ -48,6 +48,14 @@ class WaitTest {
     }
 
     @Test
+    void saysWhyPdCannotBeReached() {
+        Cli cli = Cli.run("-u", PdServer.unusedUrl(), "wait", "ready", "--wait", "10ms");
+
+        assertEquals(5, cli.exit(), cli.err());
+        assertTrue(cli.err().contains("connection refused"), cli.err());
+    }
+
+    @Test
     void aMemberThatIsIllIsNotReady() {
         pd.on("GET /pd/api/v1/members", 200, Bodies.members("pd1"))
                 .on("GET /pd/api/v1/health", 200, "[{\"name\":\"pd2\",\"health\":false}]")

@@ -78,6 +78,8 @@ class WireTest {
                     HTTP/1.1 200 OK/Transfer-Encoding: chunked//3/[ ]/   | is truncated
                     HTTP/1.1 200 OK/Transfer-Encoding: chunked//x/[ ]/   | is not HTTP
                     HTTP/1.1 200 OK/Content-Length: -1//[ ]              | is not HTTP
+                    HTTP/1.1 200 OK/Transfer-Encoding: chunked//1/[/0    | is truncated
+                    ''                                                   | without a response
                     HTTP/1.1 200 OK/Content-Le                           | is truncated
                     SSH-2.0-OpenSSH_9.2/                                 | is not HTTP
                     """)

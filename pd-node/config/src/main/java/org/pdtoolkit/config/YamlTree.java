@@ -16,6 +16,8 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.DocumentStartEvent;
+import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeId;
@@ -34,6 +36,7 @@ final class YamlTree {
     private static final int NODES_MAX = 200_000;
 
     private static final int DEPTH_MAX = 50;
+    private static final int TAG_CHARS_MAX = 256;
 
     private final YAMLMapper mapper = new YAMLMapper();
     private final Resolver resolver = new Resolver();
@@ -62,6 +65,14 @@ final class YamlTree {
     }
 
     private JsonNode document(String text) throws IOException {
+        // Composing would copy the prefix of a %TAG directive into each node that uses it.
+        for (Event event : new Yaml().parse(new StringReader(text))) {
+            if (event instanceof DocumentStartEvent start
+                    && start.getTags() != null
+                    && String.join("", start.getTags().values()).length() > TAG_CHARS_MAX) {
+                throw invalid(start.getStartMark(), "a %TAG directive is too long; remove it");
+            }
+        }
         JsonNode root = null;
         for (Node node : new Yaml().composeAll(new StringReader(text))) {
             if (node.getTag().equals(Tag.NULL)) {

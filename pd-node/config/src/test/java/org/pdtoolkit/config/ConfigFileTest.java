@@ -177,6 +177,13 @@ class ConfigFileTest {
         aFileThatCannotBeReadWholeIsRefused(name, content, "more than 8 MiB");
     }
 
+    @Test
+    void aTagThatExpandsPastTheHeapIsRefused() throws IOException {
+        String values = "\n---\nb: [" + "!e!a 1,".repeat(70_000) + "]";
+        String content = "%TAG !e! tag:" + "x".repeat(500_000) + values;
+        aFileThatCannotBeReadWholeIsRefused("e.yml", content, "%TAG directive is too long");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

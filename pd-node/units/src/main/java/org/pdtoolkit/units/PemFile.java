@@ -27,7 +27,7 @@ import org.apache.commons.io.IOUtils;
  */
 public record PemFile(String name, List<Block> blocks) {
     private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*+(?:-[^-]++)*+)-----END \\1-----");
+            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*+(?:-[^-]++)*+)-----END \\1-");
 
     /** Matches header lines such as {@code Proc-Type: 4,ENCRYPTED}. */
     private static final Pattern HEADERS = Pattern.compile("(?m)^[A-Za-z-]+:.*$");
@@ -38,7 +38,22 @@ public record PemFile(String name, List<Block> blocks) {
      * @param type the label after BEGIN
      * @param headers the header lines before the data, usually empty
      */
-    public record Block(String type, String headers, byte[] der) {}
+    public record Block(String file, String type, String headers, String base64) {
+        /** Decodes the data, and throws {@link TlsFileException} if it is not base64. */
+        public byte[] der() {
+            try {
+                return Base64.getMimeDecoder().decode(base64);
+            } catch (IllegalArgumentException e) {
+                throw new TlsFileException(file + " contains invalid base64: " + e.getMessage(), e);
+            }
+        }
+
+        /** Leaves out the data, which may be a private key. */
+        @Override
+        public String toString() {
+            return type + " in " + file;
+        }
+    }
 
     /**
      * Reads and parses a file.
@@ -78,13 +93,7 @@ public record PemFile(String name, List<Block> blocks) {
             while (headers.find()) {
                 lines.append(headers.group()).append('\n');
             }
-            byte[] der;
-            try {
-                der = Base64.getMimeDecoder().decode(headers.replaceAll(""));
-            } catch (IllegalArgumentException e) {
-                throw new TlsFileException(name + " contains invalid base64: " + e.getMessage(), e);
-            }
-            blocks.add(new Block(found.group(1), lines.toString(), der));
+            blocks.add(new Block(name, found.group(1), lines.toString(), headers.replaceAll("")));
         }
         return new PemFile(name, blocks);
     }

@@ -124,7 +124,7 @@ public record Poller(PdClient client, Duration limit, Consumer<String> progress)
         } catch (CtlException e) {
             return switch (e.exit()) {
                 case NO_LEADER -> "there is no leader";
-                case CANNOT_CONNECT, UNKNOWN_OUTCOME -> "PD is not responding";
+                case CANNOT_CONNECT, UNKNOWN_OUTCOME -> "PD is not responding: " + e.getMessage();
                 default -> throw e;
             };
         }

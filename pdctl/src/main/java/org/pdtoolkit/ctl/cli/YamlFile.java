@@ -21,6 +21,7 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.DocumentStartEvent;
 import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
@@ -41,6 +42,9 @@ public final class YamlFile {
     private static final long REPEATED_MAX = 16 << 20;
 
     private static final int VALUE_SIZE = 16;
+
+    /** The parser copies the prefix of a %TAG directive for each value that uses it. */
+    private static final int TAG_CHARS_MAX = 256;
 
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
 
@@ -115,7 +119,12 @@ public final class YamlFile {
     private Value document() {
         Value root = new Value(null, 1);
         while (events.hasNext()) {
-            if (events.next().is(Event.ID.DocumentStart)) {
+            if (events.next() instanceof DocumentStartEvent start) {
+                if (start.getTags() != null
+                        && String.join("", start.getTags().values()).length() > TAG_CHARS_MAX) {
+                    int line = start.getStartMark().getLine() + 1;
+                    throw error(line, "a %TAG directive is too long", "remove it");
+                }
                 Value next = value(events.next(), 0);
                 if (next.content() != null && root.content() != null) {
                     throw error(next.line(), "a second document follows '---'", "merge the two");

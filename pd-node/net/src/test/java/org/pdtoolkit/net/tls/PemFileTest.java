@@ -102,6 +102,14 @@ class PemFileTest {
                 ec.getPublic(), file(block("PUBLIC KEY", ec.getPublic().getEncoded())).publicKey());
     }
 
+    @Test
+    void aDamagedUnrelatedBlockOrALostLastDashDoesNotMatter() {
+        String key = block("PRIVATE KEY", ec.getPrivate().getEncoded());
+        String damaged = "-----BEGIN OTHER-----\nA\n-----END OTHER-----\n";
+        assertEquals(ec.getPrivate(), file(damaged + key).privateKey());
+        assertEquals(ec.getPrivate(), file(key.substring(0, key.length() - 2)).privateKey());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void whatStandsAroundAKeyDoesNotMatter(String charset) {

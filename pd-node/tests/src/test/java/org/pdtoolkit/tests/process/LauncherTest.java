@@ -74,6 +74,18 @@ class LauncherTest {
         assertTrue(launch(2, "PD_NODE_HEAP=4 $0 -V").contains("invalid PD_NODE_HEAP '4'"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_TOOL_OPTIONS=-Xshare:off $0",
+        "JDK_JAVA_OPTIONS=-Xshare:auto ${0%/*}/pdctl",
+        "_JAVA_OPTIONS=-XX:SharedArchiveFile=missing.jsa ${0%/*}/pdctl",
+        "PD_NODE_JAVA_OPTS=-XX:DumpLoadedClassList=list $0"
+    })
+    void theUsersClassDataOptionsReplaceTheArchive(String command)
+            throws IOException, InterruptedException {
+        launch(0, command + " --version");
+    }
+
     /** Runs a Bash command in which $0 is the launcher, and returns its output. */
     private String launch(int exitCode, String command) throws IOException, InterruptedException {
         String launcher = Path.of("../../scripts/pd-node").toAbsolutePath().toString();

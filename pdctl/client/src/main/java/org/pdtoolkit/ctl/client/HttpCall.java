@@ -46,11 +46,8 @@ final class HttpCall extends DefaultBHttpClientConnection {
             sendRequestEntity(request);
             flush();
             ClassicHttpResponse head = receiveResponseHeader();
-            while (head != null && head.getCode() < 200) {
+            while (head.getCode() < 200) {
                 head = receiveResponseHeader();
-            }
-            if (head == null) {
-                throw new NoHttpResponseException("connection closed without a response");
             }
             if (ended) {
                 // The parser takes the end of the stream for the end of the headers.
@@ -60,6 +57,8 @@ final class HttpCall extends DefaultBHttpClientConnection {
                 receiveResponseEntity(head);
             }
             response = head;
+        } catch (NoHttpResponseException e) {
+            throw new IOException("connection closed without a response", e);
         } catch (HttpException | MessageConstraintException | IllegalArgumentException e) {
             throw malformed(e);
         }
@@ -105,6 +104,14 @@ final class HttpCall extends DefaultBHttpClientConnection {
             return InputStream.nullInputStream();
         }
         return new ProxyInputStream(response.getEntity().getContent()) {
+            @Override
+            protected void afterRead(int count) throws IOException {
+                // The parser accepts a last chunk size that the end of the stream has cut.
+                if (count < 0 && ended && response.getEntity().isChunked()) {
+                    throw malformed(null);
+                }
+            }
+
             @Override
             protected void handleIOException(IOException e) throws IOException {
                 throw e instanceof ConnectionClosedException

@@ -76,7 +76,7 @@ record ProxyServer(String variable, Endpoint address, boolean socks, List<String
                 URLDecoder.decode(pair.length == 2 ? pair[1] : "", StandardCharsets.UTF_8));
     }
 
-    /** Returns the Proxy-Authorization header with its line end, or an empty string. */
+    /** Returns the value of the Proxy-Authorization header, or an empty string. */
     String authorization() {
         byte[] pair = String.join(":", login).getBytes(StandardCharsets.UTF_8);
         return login.isEmpty() ? "" : "Basic " + Base64.getEncoder().encodeToString(pair);

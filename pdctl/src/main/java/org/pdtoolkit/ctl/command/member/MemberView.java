@@ -14,6 +14,7 @@ import org.pdtoolkit.ctl.model.MemberRaft;
 import org.pdtoolkit.ctl.model.MemberReport;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.Members;
+import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
 import org.pdtoolkit.ctl.render.Table;
@@ -49,7 +50,10 @@ record MemberView(String body, PdClient client) implements TableView {
         Connection quick = client.connection().withTimeout(Duration.ofSeconds(1));
         List<String> releases = ParallelReads.map(members, member -> release(quick, member));
         // pd-server has only the version that it announces, which on pd-node is a setting.
-        boolean toolkit = releases.stream().anyMatch(release -> !release.isEmpty());
+        boolean toolkit =
+                releases.stream().anyMatch(release -> !release.isEmpty())
+                        || Cancellation.orElse(() -> ServerProgram.of(client), null)
+                                != ServerProgram.PD_SERVER;
         for (int i = 0; i < members.size(); i++) {
             Members.Member member = members.get(i);
             rows.add(
