@@ -36,7 +36,7 @@ class UpgradeTest {
 
             String output = guide.run("Restart the members");
             assertTrue(output.contains("pd1: back and caught up (3 of 3)"), output);
-            assertTrue(output.matches("(?s).*\\npd3 [^\\n]* \\d+\\.\\d+\\.\\d+\\n.*"), output);
+            assertTrue(output.matches("(?s).*\\npd3 [^\\n]* v\\d+\\.\\d+\\.\\d+\\n.*"), output);
             assertTrue(host.run(PIDS).lines().noneMatch(before::contains));
             guide.assertAllRan();
 
