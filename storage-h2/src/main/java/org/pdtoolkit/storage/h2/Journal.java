@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.zip.CRC32C;
 
 /**
@@ -48,6 +49,9 @@ final class Journal implements AutoCloseable {
     private final long salt;
     private final long bytes;
 
+    /** The sectors that an interrupted write may have left with a wrong checksum. */
+    private final BitSet broken;
+
     private long allocated;
     private long tail;
     private long round;
@@ -65,6 +69,7 @@ final class Journal implements AutoCloseable {
         this.salt = salt;
         this.bytes = bytes;
         this.allocated = channel.size() / SECTOR * SECTOR;
+        this.broken = (BitSet) found.broken().clone();
         this.tail = found.tail();
         this.round = found.round();
         this.number = found.lastNumber();
@@ -107,6 +112,7 @@ final class Journal implements AutoCloseable {
         }
         int sectors = sectors(payload.remaining());
         allocate(tail + sectors * (long) SECTOR);
+        eraseBrokenSectors();
         unusable = true; // Stays set if the write fails and leaves a partial batch.
         write(payload, sectors, number + 1);
         channel.force(false);
@@ -163,7 +169,28 @@ final class Journal implements AutoCloseable {
             payload.get(out.array(), at + HEADER, part);
             out.putInt(at, crc(salt, tail / SECTOR + i, out.array(), at));
         }
+        int first = (int) (tail / SECTOR);
+        broken.set(first, first + sectors);
         BlockFile.writeFully(channel, out, tail);
+        broken.clear(first, first + sectors);
+    }
+
+    /**
+     * Fills the broken sectors with zeros. If a crash left one unchanged within a later batch, that
+     * batch would look completely written and then damaged.
+     */
+    private void eraseBrokenSectors() throws IOException {
+        if (broken.isEmpty()) {
+            return;
+        }
+        for (int sector : broken.stream().toArray()) {
+            long at = sector * (long) SECTOR;
+            if (at >= tail && at < allocated) {
+                BlockFile.writeFully(channel, ByteBuffer.allocate(SECTOR), at);
+            }
+        }
+        channel.force(false);
+        broken.clear();
     }
 
     /** Returns the checksum of the sector at offset {@code at} in {@code bytes}. */

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.storage.support.Fuse;
@@ -29,8 +30,15 @@ final class JournalScan {
      * @param lastNumber highest batch number, including torn batches
      * @param tail file offset for the next batch
      * @param torn whether there is a torn batch at {@code tail}
+     * @param broken the sectors with a wrong checksum
      */
-    record Result(List<ByteBuffer> batches, long round, long lastNumber, long tail, boolean torn) {}
+    record Result(
+            List<ByteBuffer> batches,
+            long round,
+            long lastNumber,
+            long tail,
+            boolean torn,
+            BitSet broken) {}
 
     private enum Kind {
         /** The sector is all zeros or beyond the end of the file. */
@@ -68,7 +76,7 @@ final class JournalScan {
         try {
             return scan.run();
         } catch (StorageException.Corrupt e) {
-            return new Result(scan.batches, scan.round, scan.lastNumber, 0, true);
+            return scan.result(0, true);
         }
     }
 
@@ -101,7 +109,7 @@ final class JournalScan {
             }
             int count = countOf(next);
             if (!isComplete(at, count, expected)) {
-                return new Result(batches, round, lastNumber, at * (long) Journal.SECTOR, true);
+                return result(at, true);
             }
             batches.add(payload(at, count));
             at += count;
@@ -210,8 +218,15 @@ final class JournalScan {
                     "sectors with wrong checksums",
                     "a valid batch, zeros, or sectors written before the last checkpoint");
         }
-        long tail = at * (long) Journal.SECTOR;
-        return new Result(batches, round, lastNumber, tail, first || second);
+        return result(at, first || second);
+    }
+
+    private Result result(int tail, boolean torn) {
+        BitSet broken = new BitSet();
+        for (int i = 0; i < sectors; i++) {
+            broken.set(i, kinds[i] == Kind.BROKEN);
+        }
+        return new Result(batches, round, lastNumber, tail * (long) Journal.SECTOR, torn, broken);
     }
 
     private ByteBuffer payload(int at, int count) {

@@ -187,6 +187,35 @@ class JournalTest {
         assertEquals("torn", outcome());
     }
 
+    /** The second crash loses only the write of the sector that the first one tore. */
+    @ParameterizedTest
+    @CsvSource({"2, true", "3, true", "4, true", "4, false"})
+    void aSectorThatAnEarlierCrashToreIsNoDamage(int torn, boolean checkpoint) throws IOException {
+        writeOlderRound(open());
+        open().startRound(batch("mark", 2));
+        byte[] garbage = sector(torn);
+        garbage[100] ^= 4;
+        setSector(torn, garbage);
+        List<byte[]> synced = new ArrayList<>(List.of(sector(torn)));
+        FileChannel watched =
+                new ForwardingChannel(channel) {
+                    @Override
+                    public void force(boolean metaData) throws IOException {
+                        super.force(metaData);
+                        synced.add(sector(torn));
+                    }
+                };
+        Journal journal = new Journal(path, watched, SALT, BYTES, scan());
+        if (checkpoint) {
+            journal.startRound(batch("mark", 2));
+        }
+        journal.append(batch("a", 3));
+
+        setSector(torn, synced.get(synced.size() - 2));
+
+        assertEquals("mark torn", outcome());
+    }
+
     @Test
     void aLargeBatchMakesTheFileLongerUntilTheNextRound() throws IOException {
         Journal journal = open();
