@@ -50,6 +50,7 @@
     <errorprone.version>2.54.0</errorprone.version>
     <grpc.version>1.86.0</grpc.version>
     <h2.version>2.6.260</h2.version>
+    <httpclient5.version>5.7</httpclient5.version>
     <httpcore5.version>5.5.1</httpcore5.version>
     <jackson.version>2.23.1</jackson.version>
     <jackson-jq.version>1.6.5</jackson-jq.version>
@@ -67,6 +68,7 @@
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.37.1</protobuf.version>
     <re2j.version>1.9</re2j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <tikv-client.version>3.3.5</tikv-client.version>
 
     <!-- The tags that the parts of scripts/test run and leave out. These defaults select the tests of CI. -->
@@ -156,6 +158,23 @@
         <groupId>org.apache.httpcomponents.core5</groupId>
         <artifactId>httpcore5-h2</artifactId>
         <version>${httpcore5.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore5.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.client5</groupId>
+        <artifactId>httpclient5</artifactId>
+        <version>${httpclient5.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-bom</artifactId>
+        <version>${slf4j.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>

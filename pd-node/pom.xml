@@ -21,6 +21,7 @@
     <module>test-support</module>
     <module>raft</module>
     <module>kv</module>
+    <module>http</module>
     <module>member</module>
     <module>schedule</module>
     <module>placement</module>

@@ -38,6 +38,11 @@
     </dependency>
     <dependency>
       <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-http</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
       <artifactId>pd-units</artifactId>
       <version>${project.version}</version>
     </dependency>

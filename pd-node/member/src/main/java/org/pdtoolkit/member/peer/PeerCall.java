@@ -18,6 +18,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.kv.group.MemberUrl;
 
 /** A blocking peer connection, used for probes and snapshots. */
@@ -46,7 +47,9 @@ final class PeerCall implements AutoCloseable {
         MemberUrl place = MemberUrl.of(url.toString());
         Socket plain = PeerSockets.connect(place, timeoutMillis);
         try {
-            return new PeerCall(tls == null ? plain : PeerSockets.secure(plain, place, tls), plain);
+            return new PeerCall(
+                    tls == null ? plain : HttpSender.secure(plain, place.host(), place.port(), tls),
+                    plain);
         } catch (IOException e) {
             plain.close();
             throw e;

@@ -6,14 +6,16 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import javax.net.ssl.SSLSocketFactory;
+import org.pdtoolkit.http.HttpResult;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.MemberUrl;
 
 /** A blocking client for the {@link PeerHttp} endpoints of another member. Thread-safe. */
 public final class PeerHttpClient {
@@ -23,6 +25,7 @@ public final class PeerHttpClient {
                     + " changed. Start this member with the cluster's program, or move the whole"
                     + " cluster to pd-node: see 'pdctl migrate --help'";
 
+    private static final int BODY_BYTES_MAX = 1 << 20;
     private static final int PROMOTE_TIMEOUT_MILLIS = 10_000;
     private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -39,9 +42,8 @@ public final class PeerHttpClient {
      */
     public static Listing members(URI peer, SSLSocketFactory tls, int timeoutMillis)
             throws IOException {
-        MemberHttp.Reply reply =
-                MemberHttp.send(peer, "GET /members", Map.of(), tls, timeoutMillis);
-        String clusterId = reply.headers().get(PeerHttp.CLUSTER_ID);
+        HttpResult reply = send(peer, "GET", "/members", tls, timeoutMillis);
+        String clusterId = reply.header(PeerHttp.CLUSTER_ID).orElse(null);
         if (reply.status() != HttpURLConnection.HTTP_OK || clusterId == null) {
             throw new IOException(
                     "the response is not a member list (HTTP status " + reply.status() + ")");
@@ -80,7 +82,7 @@ public final class PeerHttpClient {
     /** Calls the health probe of etcd's Raft transport, which no release of pd-node has. */
     private static boolean servesEtcdProbe(URI peer, SSLSocketFactory tls, int timeoutMillis)
             throws IOException {
-        return MemberHttp.send(peer, "GET /raft/probing", Map.of(), tls, timeoutMillis).status()
+        return send(peer, "GET", "/raft/probing", tls, timeoutMillis).status()
                 == HttpURLConnection.HTTP_OK;
     }
 
@@ -91,9 +93,8 @@ public final class PeerHttpClient {
     static void promote(List<URI> urls, long learner, SSLSocketFactory tls) {
         for (URI url : urls) {
             try {
-                String request = "POST /members/promote/" + Long.toUnsignedString(learner);
-                MemberHttp.Reply reply =
-                        MemberHttp.send(url, request, Map.of(), tls, PROMOTE_TIMEOUT_MILLIS);
+                String path = "/members/promote/" + Long.toUnsignedString(learner);
+                HttpResult reply = send(url, "POST", path, tls, PROMOTE_TIMEOUT_MILLIS);
                 if (reply.status() == HttpURLConnection.HTTP_OK) {
                     return;
                 }
@@ -106,9 +107,27 @@ public final class PeerHttpClient {
         throw new KvException(KvError.TIMEOUT);
     }
 
-    private static KvError error(MemberHttp.Reply reply) {
+    private static HttpResult send(
+            URI peer, String method, String path, SSLSocketFactory tls, int timeoutMillis)
+            throws IOException {
+        String origin = peer.getScheme() + "://" + peer.getRawAuthority();
+        if (!MemberUrl.isValid(origin)) {
+            throw new IOException("expected a URL with a host and a port, got " + peer);
+        }
+        Duration timeout = Duration.ofMillis(timeoutMillis);
+        try (HttpSender sender =
+                new HttpSender(timeout, tls == null ? HttpSender::systemTls : () -> tls)) {
+            return sender.exchange(
+                    HttpSender.target(MemberUrl.of(origin), null),
+                    HttpSender.request(method, path),
+                    timeout,
+                    response -> HttpResult.read(response, BODY_BYTES_MAX));
+        }
+    }
+
+    private static KvError error(HttpResult reply) {
         try {
-            return KvError.valueOf(new String(reply.body(), StandardCharsets.UTF_8).strip());
+            return KvError.valueOf(reply.text().strip());
         } catch (IllegalArgumentException e) {
             return KvError.TIMEOUT;
         }

@@ -4,9 +4,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 import org.pdtoolkit.kv.group.MemberUrl;
 
 /** Opens blocking sockets to other members. */
@@ -37,14 +34,5 @@ final class PeerSockets {
             }
         }
         throw first;
-    }
-
-    /** Adds TLS with host name verification, which Java's TLS sockets skip by default. */
-    static SSLSocket secure(Socket plain, MemberUrl url, SSLSocketFactory tls) throws IOException {
-        SSLSocket socket = (SSLSocket) tls.createSocket(plain, url.host(), url.port(), true);
-        SSLParameters parameters = socket.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        socket.setSSLParameters(parameters);
-        return socket;
     }
 }

@@ -4,34 +4,37 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.net.ssl.SSLHandshakeException;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.io.HttpClientResponseHandler;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.kv.group.Member;
+import org.pdtoolkit.kv.group.MemberUrl;
 
 /**
  * The connections of one caller, one per destination, opened on first use. Callers do not share
  * connections, so that a region sync cannot delay a lease.
  *
- * <p>Thread-safe and non-blocking, except that the first HTTP request creates the JDK's client.
+ * <p>Thread-safe and non-blocking.
  */
 public final class MemberConnections implements AutoCloseable {
     private final MemberDialer dialer;
     private final String purpose;
     private final boolean forwarding;
     private final Map<String, MemberConnection> connections = new ConcurrentHashMap<>();
+    private final HttpSender http;
     private volatile boolean closed;
 
     MemberConnections(MemberDialer dialer, String purpose, boolean forwarding) {
         this.dialer = dialer;
         this.purpose = purpose;
         this.forwarding = forwarding;
+        this.http = dialer.newHttpSender();
     }
 
     /** Returns a channel to a member of this process's cluster. */
@@ -59,35 +62,21 @@ public final class MemberConnections implements AutoCloseable {
         return connection;
     }
 
-    /** Creates the HTTP client now, so that the first request does not block. */
-    public void prepareHttp() {
-        dialer.http().prepare();
-    }
-
-    /** Sends an HTTP request to a member of this process's cluster. */
-    public <T> CompletableFuture<HttpResponse<T>> send(
-            Member member,
-            String target,
-            HttpRequest.Builder request,
-            HttpResponse.BodyHandler<T> body) {
-        return send(dialer.destination(member), target, request, body);
-    }
-
     /**
      * Sends an HTTP request once, to the address at which the destination was found. Redirects are
      * not followed. Cancelling the future cancels the request.
      *
-     * @param target the path and the query
-     * @throws IllegalArgumentException if the target is malformed
+     * @param readTimeout the limit for each read, or zero for none
+     * @param handler reads the response on a virtual thread
+     * @throws IllegalArgumentException if the path is malformed
      */
-    public <T> CompletableFuture<HttpResponse<T>> send(
+    public <T> CompletableFuture<T> send(
             Destination destination,
-            String target,
-            HttpRequest.Builder request,
-            HttpResponse.BodyHandler<T> body) {
-        Objects.requireNonNull(URI.create("http://host" + target));
-        prepareHttp();
-        CompletableFuture<HttpResponse<T>> result = new CompletableFuture<>();
+            ClassicHttpRequest request,
+            Duration readTimeout,
+            HttpClientResponseHandler<T> handler) {
+        Objects.requireNonNull(URI.create("http://host" + request.getPath()));
+        CompletableFuture<T> result = new CompletableFuture<>();
         CompletableFuture<?> unused =
                 connection(destination)
                         .confirmedLink(destination)
@@ -100,13 +89,13 @@ public final class MemberConnections implements AutoCloseable {
                             if (result.isDone()) {
                                 return result;
                             }
-                            CompletableFuture<HttpResponse<T>> exchange =
-                                    dialer.http()
-                                            .sendTo(
-                                                    link.address(),
-                                                    link.url() + target,
-                                                    request,
-                                                    body);
+                            CompletableFuture<T> exchange =
+                                    http.send(
+                                            HttpSender.target(
+                                                    MemberUrl.of(link.url()), link.address()),
+                                            request,
+                                            readTimeout,
+                                            handler);
                             CompletableFuture<?> unusedStage =
                                     result.whenComplete((response, failure) -> {
                                         if (failure != null) {
@@ -114,7 +103,7 @@ public final class MemberConnections implements AutoCloseable {
                                         }
                                     });
                             return exchange.whenComplete((response, failure) -> {
-                                if (failure != null && wasNotSent(failure)) {
+                                if (failure != null && HttpSender.wasNotSent(failure)) {
                                     link.channel().shutdown();
                                 }
                             });
@@ -127,18 +116,6 @@ public final class MemberConnections implements AutoCloseable {
                             }
                         });
         return result;
-    }
-
-    /** Returns whether a request failed before it was sent, in the dial or in a handshake. */
-    public static boolean wasNotSent(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ConnectException
-                    || cause instanceof HttpConnectTimeoutException
-                    || cause instanceof SSLHandshakeException) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Records that a call, which the caller repeats by itself, has failed. */
@@ -155,6 +132,7 @@ public final class MemberConnections implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        http.close();
         connections.values().forEach(MemberConnection::close);
     }
 }

@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.net.port.ForwardedCall;
-import org.pdtoolkit.net.port.LazyHttpClient;
 import org.pdtoolkit.net.port.Outbound;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
@@ -48,7 +48,6 @@ public final class MemberDialer {
     private final long clusterId;
     private final Duration connectTimeout;
     private final FailingCalls failures;
-    private final LazyHttpClient http;
     private final MemberProbe probe = new MemberProbe();
     private SslContext grpcTls;
 
@@ -58,8 +57,6 @@ public final class MemberDialer {
         this.clusterId = clusterId;
         this.connectTimeout = connectTimeout;
         this.failures = new FailingCalls(System::nanoTime, isDown);
-        this.http =
-                new LazyHttpClient(connectTimeout, builder -> TlsContexts.configure(builder, tls));
     }
 
     /**
@@ -115,8 +112,8 @@ public final class MemberDialer {
         return probe.respondAsProxy(call, headers, proxiedClusterId);
     }
 
-    LazyHttpClient http() {
-        return http;
+    HttpSender newHttpSender() {
+        return TlsContexts.http(tls, connectTimeout);
     }
 
     public Destination destination(Member member) {

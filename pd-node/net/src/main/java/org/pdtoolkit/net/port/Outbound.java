@@ -27,7 +27,7 @@ public final class Outbound {
     private static final String SCHEME = "host";
 
     /** The threads that look up host names, which blocks. */
-    static final BackgroundPool LOOKUPS = new BackgroundPool("host-names", 8, 10_000);
+    private static final BackgroundPool LOOKUPS = new BackgroundPool("host-names", 8, 10_000);
 
     private Outbound() {}
 

@@ -6,7 +6,6 @@ import java.net.Socket;
 import java.security.KeyManagementException;
 import java.security.SecureRandom;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLContextSpi;
@@ -29,19 +28,9 @@ final class DelegatingSslContext extends SSLContext {
      */
     DelegatingSslContext(Supplier<SSLContext> current, boolean calls, TlsRules rules) {
         super(
-                new Spi(current, calls, rules, UnaryOperator.identity()),
+                new Spi(current, calls, rules),
                 current.get().getProvider(),
                 current.get().getProtocol());
-    }
-
-    /** Creates a context for outgoing connections that calls {@code lazy} only when it is used. */
-    DelegatingSslContext(Supplier<SSLContext> lazy) {
-        this(lazy, UnaryOperator.identity());
-    }
-
-    /** Like the former, but verifies certificates for the host that {@code expected} returns. */
-    DelegatingSslContext(Supplier<SSLContext> lazy, UnaryOperator<String> expected) {
-        super(new Spi(lazy, true, TlsRules.NONE, expected), null, "TLS");
     }
 
     /**
@@ -59,14 +48,7 @@ final class DelegatingSslContext extends SSLContext {
         private final boolean calls;
         private final TlsRules rules;
 
-        private final UnaryOperator<String> expected;
-
-        Spi(
-                Supplier<SSLContext> current,
-                boolean calls,
-                TlsRules rules,
-                UnaryOperator<String> expected) {
-            this.expected = expected;
+        Spi(Supplier<SSLContext> current, boolean calls, TlsRules rules) {
             this.current = current;
             this.calls = calls;
             this.rules = rules;
@@ -86,8 +68,7 @@ final class DelegatingSslContext extends SSLContext {
 
         @Override
         protected SSLEngine engineCreateSSLEngine(String host, int port) {
-            SSLEngine engine =
-                    current.get().createSSLEngine(certificateName(expected.apply(host)), port);
+            SSLEngine engine = current.get().createSSLEngine(certificateName(host), port);
             if (calls) {
                 engine.setSSLParameters(checkingHost(applyRules(engine.getSSLParameters(), rules)));
             }

@@ -11,16 +11,15 @@ import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
-import java.net.http.HttpClient;
 import java.nio.file.Path;
-import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.units.PemFile;
 import org.pdtoolkit.units.TlsFileException;
 
@@ -119,37 +118,17 @@ public final class TlsContexts {
                 false);
     }
 
-    /** Returns a client context for the JDK's HTTP clients and blocking sockets. */
+    /** Returns a client context for blocking sockets. */
     public static SSLContext jdkClient(TlsFiles files) {
         return new DelegatingSslContext(follow(files)::current, true, files.rules());
     }
 
-    /**
-     * Configures an HTTP client to use the files, or the system trust store if there are none. The
-     * system trust store and the TLS classes are loaded only for the first HTTPS request, which a
-     * cluster without TLS never sends.
-     */
-    public static void configure(HttpClient.Builder client, Optional<TlsFiles> files) {
-        if (files.isPresent()) {
-            client.sslContext(jdkClient(files.get()));
-        } else {
-            // Without parameters, the client would ask the context for its defaults at once.
-            client.sslContext(new DelegatingSslContext(TlsContexts::systemDefault))
-                    .sslParameters(new SSLParameters());
-        }
-    }
-
-    /** Returns a client context that verifies certificates for {@code host} at any address. */
-    public static SSLContext forHost(SSLContext context, String host) {
-        return new DelegatingSslContext(() -> context, address -> host);
-    }
-
-    private static SSLContext systemDefault() {
-        try {
-            return SSLContext.getDefault();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("cannot load the JVM's default TLS context", e);
-        }
+    /** Returns an HTTP client that uses the files, or the system trust store if there are none. */
+    public static HttpSender http(Optional<TlsFiles> files, Duration connectTimeout) {
+        Optional<SSLContext> context = files.map(TlsContexts::jdkClient);
+        return new HttpSender(
+                connectTimeout,
+                () -> context.map(SSLContext::getSocketFactory).orElseGet(HttpSender::systemTls));
     }
 
     /**

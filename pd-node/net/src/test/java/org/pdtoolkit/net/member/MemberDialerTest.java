@@ -13,8 +13,6 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,9 +24,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.http.HttpResult;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpReply;
+import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
@@ -42,8 +43,9 @@ class MemberDialerTest {
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final List<String> served = new CopyOnWriteArrayList<>();
-    private final MemberConnections connections =
-            MemberDialer.ofMember(Optional.empty(), CLUSTER, member -> false).connections("test");
+    private final MemberDialer dialer =
+            MemberDialer.ofMember(Optional.empty(), CLUSTER, member -> false);
+    private final MemberConnections connections = dialer.connections("test");
 
     @AfterEach
     void close() throws Exception {
@@ -116,12 +118,12 @@ class MemberDialerTest {
     private int http(Member member) {
         return connections
                 .send(
-                        member,
-                        "/",
-                        HttpRequest.newBuilder().POST(HttpRequest.BodyPublishers.noBody()),
-                        HttpResponse.BodyHandlers.discarding())
+                        dialer.destination(member),
+                        HttpSender.request("POST", "/"),
+                        Await.LIMIT,
+                        HttpResult::read)
                 .join()
-                .statusCode();
+                .status();
     }
 
     @ParameterizedTest
@@ -154,7 +156,7 @@ class MemberDialerTest {
         ClientPort stranger = serve(address, CLUSTER + 1, WANTED, current);
         for (int i = 0; i < 5; i++) {
             assertTrue(
-                    MemberConnections.wasNotSent(
+                    HttpSender.wasNotSent(
                             assertThrows(CompletionException.class, () -> http(member))));
         }
         Status refusal = assertThrows(StatusRuntimeException.class, () -> grpc(member)).getStatus();

@@ -12,9 +12,6 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +24,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.units.PemFile;
@@ -127,17 +126,18 @@ class TlsContextsTest {
     @Test
     void anHttpClientWithoutFilesVerifiesServersWithTheSystemTrustStore() throws IOException {
         serve();
-        HttpClient.Builder builder = HttpClient.newBuilder();
-        TlsContexts.configure(builder, Optional.empty());
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create("https://localhost:" + server.getLocalPort()))
-                        .build();
-        HttpClient client = builder.build();
-
-        SSLHandshakeException untrusted =
-                assertThrows(
-                        SSLHandshakeException.class,
-                        () -> client.send(request, HttpResponse.BodyHandlers.discarding()));
+        URI url = URI.create("https://localhost:" + server.getLocalPort());
+        SSLHandshakeException untrusted;
+        try (HttpSender client = TlsContexts.http(Optional.empty(), Await.LIMIT)) {
+            untrusted =
+                    assertThrows(
+                            SSLHandshakeException.class,
+                            () ->
+                                    client.call(
+                                            new BasicClassicHttpRequest("GET", url),
+                                            Await.LIMIT,
+                                            0));
+        }
         assertTrue(untrusted.getMessage().contains("PKIX"), untrusted.getMessage());
     }
 

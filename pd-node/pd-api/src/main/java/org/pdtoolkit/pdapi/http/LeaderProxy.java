@@ -1,10 +1,7 @@
 package org.pdtoolkit.pdapi.http;
 
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -16,9 +13,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.pdtoolkit.http.HttpResult;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.net.member.Destination;
-import org.pdtoolkit.net.member.MemberConnections;
 import org.pdtoolkit.net.port.EndToEndHeaders;
 import org.pdtoolkit.net.port.ForwardedChain;
 import org.pdtoolkit.net.port.HttpCall;
@@ -266,13 +266,13 @@ final class LeaderProxy {
         }
 
         private CompletionStage<Optional<HttpReply>> send(Destination member, boolean isLeader) {
-            CompletableFuture<HttpResponse<byte[]>> exchange;
+            CompletableFuture<HttpResult> exchange;
             try {
-                HttpRequest.Builder request = request(call);
+                ClassicHttpRequest request = request(call);
                 if (isLeader) {
-                    request.header(Audit.REDIRECTOR, ownName);
+                    request.addHeader(Audit.REDIRECTOR, ownName);
                 }
-                exchange = client.send(member, escapeTarget(call.target()), request);
+                exchange = client.send(member, request);
             } catch (IllegalArgumentException unusable) {
                 return done(notForwarded());
             }
@@ -282,14 +282,14 @@ final class LeaderProxy {
         }
 
         private CompletionStage<Optional<HttpReply>> onError(Throwable error) {
-            if (!isRead() && !MemberConnections.wasNotSent(error)) {
+            if (!isRead() && !HttpSender.wasNotSent(error)) {
                 return done(notForwarded());
             }
             failure = notForwarded();
             return Retry.again();
         }
 
-        private CompletionStage<Optional<HttpReply>> accept(HttpResponse<byte[]> response) {
+        private CompletionStage<Optional<HttpReply>> accept(HttpResult response) {
             if (!isNotLeader(response)) {
                 return done(copy(response));
             }
@@ -303,48 +303,38 @@ final class LeaderProxy {
     }
 
     /** Returns whether a member has refused a forwarded request, without running it. */
-    private static boolean isNotLeader(HttpResponse<byte[]> response) {
-        return response.statusCode() == ErrorCatalogue.REDIRECT_TO_NOT_LEADER.httpStatus()
+    private static boolean isNotLeader(HttpResult response) {
+        return response.status() == ErrorCatalogue.REDIRECT_TO_NOT_LEADER.httpStatus()
                 && response.body().length < NOT_LEADER_BYTES_MAX
-                && new String(response.body(), StandardCharsets.UTF_8)
+                && response.text()
                         .replace("\"", "")
                         .strip()
                         .equals(ErrorCatalogue.REDIRECT_TO_NOT_LEADER.namedText());
     }
 
-    private HttpRequest.Builder request(HttpCall call) {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder()
-                        .method(
-                                call.method(),
-                                call.body().length == 0
-                                        ? HttpRequest.BodyPublishers.noBody()
-                                        : HttpRequest.BodyPublishers.ofByteArray(call.body()));
+    private ClassicHttpRequest request(HttpCall call) {
+        ClassicHttpRequest request = HttpSender.request(call.method(), escapeTarget(call.target()));
+        if (call.body().length > 0) {
+            request.setEntity(new ByteArrayEntity(call.body(), null));
+        }
         for (HttpField field : EndToEndHeaders.of(call.fields(), REPLACED_REQUEST_HEADERS)) {
-            request.header(field.name(), field.value());
+            request.addHeader(field.name(), field.value());
         }
         if (call.client().getAddress() != null) {
-            request.header("X-Forwarded-For", call.client().getAddress().getHostAddress());
+            request.addHeader("X-Forwarded-For", call.client().getAddress().getHostAddress());
         }
         if (!call.certificateName().isEmpty()) {
-            request.header(Audit.FORWARDED_NAME, PdApi.headerValue(call.certificateName()));
+            request.addHeader(Audit.FORWARDED_NAME, PdApi.headerValue(call.certificateName()));
         }
-        return request.header("X-Forwarded-Port", String.valueOf(call.client().getPort()))
-                .header(ForwardedChain.HEADER, ForwardedChain.of(call).headerValue());
+        request.addHeader("X-Forwarded-Port", String.valueOf(call.client().getPort()));
+        request.addHeader(ForwardedChain.HEADER, ForwardedChain.of(call).headerValue());
+        return request;
     }
 
-    private static HttpReply copy(HttpResponse<byte[]> response) {
-        List<HttpField> fields = new ArrayList<>();
-        response.headers()
-                .map()
-                .forEach((name, values) -> {
-                    if (!name.startsWith(":")) {
-                        values.forEach(value -> fields.add(new HttpField(name, value)));
-                    }
-                });
+    private static HttpReply copy(HttpResult response) {
         return new HttpReply(
-                response.statusCode(),
-                EndToEndHeaders.of(fields, REPLACED_RESPONSE_HEADERS),
+                response.status(),
+                EndToEndHeaders.of(HttpField.of(response.head()), REPLACED_RESPONSE_HEADERS),
                 response.body());
     }
 

@@ -1,12 +1,13 @@
 package org.pdtoolkit.pdapi.http;
 
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.pdtoolkit.http.HttpResult;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.net.member.Destination;
 import org.pdtoolkit.net.member.MemberConnections;
@@ -29,23 +30,18 @@ public final class MemberClient implements AutoCloseable {
 
     /** Returns whether a member responds to a ping, and reports no damage. Never fails. */
     public CompletableFuture<Boolean> ping(Member member) {
-        return pings.send(
-                        member,
-                        PdApi.V1 + "/ping",
-                        HttpRequest.newBuilder()
-                                .timeout(PING_TIMEOUT)
-                                .header(PdApi.ALLOW_FOLLOWER, "true"),
-                        HttpResponse.BodyHandlers.discarding())
+        ClassicHttpRequest request = HttpSender.request("GET", PdApi.V1 + "/ping");
+        request.addHeader(PdApi.ALLOW_FOLLOWER, "true");
+        return pings.send(destination(member), request, PING_TIMEOUT, HttpResult::read)
                 .orTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> failure == null && isHealthy(member, response));
     }
 
     /** Compares the name, because a proxy in front of several members passes the dialer's probe. */
-    private static boolean isHealthy(Member member, HttpResponse<?> response) {
-        return response.statusCode() == 200
-                && response.headers().firstValue(ClusterEndpoints.STORAGE_DAMAGED).isEmpty()
-                && response.headers()
-                        .firstValue(PdApi.MEMBER_NAME)
+    private static boolean isHealthy(Member member, HttpResult response) {
+        return response.status() == 200
+                && response.header(ClusterEndpoints.STORAGE_DAMAGED).isEmpty()
+                && response.header(PdApi.MEMBER_NAME)
                         .map(PdApi.headerValue(member.name())::equals)
                         .orElse(true);
     }
@@ -59,13 +55,8 @@ public final class MemberClient implements AutoCloseable {
     }
 
     /** See {@link MemberConnections#send}. */
-    CompletableFuture<HttpResponse<byte[]>> send(
-            Destination member, String target, HttpRequest.Builder request) {
-        return requests.send(
-                member,
-                target,
-                request.timeout(REQUEST_TIMEOUT),
-                HttpResponse.BodyHandlers.ofByteArray());
+    CompletableFuture<HttpResult> send(Destination member, ClassicHttpRequest request) {
+        return requests.send(member, request, REQUEST_TIMEOUT, HttpResult::read);
     }
 
     @Override

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
@@ -82,9 +81,6 @@ public final class StoreConfigSync implements AutoCloseable {
             return Bytes.wrap(client.get(target, TIMEOUT, RESPONSE_BYTES_MAX));
         } catch (IOException e) {
             throw new UncheckedIOException("GET " + target + ": " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CancellationException("the node is stopping");
         }
     }
 

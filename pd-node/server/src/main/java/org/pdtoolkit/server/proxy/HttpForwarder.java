@@ -1,19 +1,22 @@
 package org.pdtoolkit.server.proxy;
 
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscribers;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.io.entity.EntityTemplate;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.http.HttpResult;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.MemberState;
 import org.pdtoolkit.net.errors.CauseChain;
@@ -38,6 +41,8 @@ final class HttpForwarder {
     /** Responses with a Content-Length up to this size are buffered; all others are streamed. */
     private static final long WHOLE_BYTES_MAX = 1 << 20;
 
+    private static final int CHUNK_BYTES = 64 << 10;
+
     private static final int MISDIRECTED = 421;
     private static final int UNAVAILABLE = 503;
 
@@ -46,13 +51,10 @@ final class HttpForwarder {
     private final ScheduledExecutorService timer;
     private final MemberConnections members;
 
-    /** A response body, either buffered or streamed. */
-    private record Body(byte[] whole, Optional<Flow.Publisher<List<ByteBuffer>>> stream) {}
-
     /**
      * Creates a forwarder.
      *
-     * @param timer the executor for read and write timeouts, which runs only short tasks
+     * @param timer the executor for write timeouts, which runs only short tasks
      */
     HttpForwarder(
             Endpoints endpoints,
@@ -91,22 +93,29 @@ final class HttpForwarder {
             return;
         }
         Endpoint endpoint = candidates.get(index);
-        CompletableFuture<HttpResponse<Body>> exchange;
+        boolean last = index + 1 == candidates.size();
+        CompletableFuture<Boolean> exchange;
         try {
-            exchange = send(call, endpoint);
+            exchange =
+                    members.send(
+                            endpoints.destination(List.of(endpoint)),
+                            request(call),
+                            times.read(),
+                            response ->
+                                    (last || !needsAnotherMember(response))
+                                            && pass(response, reply));
         } catch (IllegalArgumentException unusable) {
             LOG.debug("cannot forward an invalid request", unusable);
             reply.complete(ProxyReplies.badRequest());
             return;
         }
         call.disconnected().thenRun(() -> exchange.cancel(true));
-        exchange.whenComplete((response, failure) -> {
-            if (failure == null && needsAnotherMember(response) && index + 1 < candidates.size()) {
-                attempt(call, repeatable, candidates, index + 1, reply);
+        exchange.whenComplete((passed, failure) -> {
+            if (reply.isDone()) {
                 return;
             }
             if (failure == null) {
-                reply.complete(reply(response));
+                attempt(call, repeatable, candidates, index + 1, reply);
                 return;
             }
             Throwable cause = KvException.unwrapped(failure);
@@ -116,7 +125,7 @@ final class HttpForwarder {
             }
             LOG.warn("cannot reach member {}: {}", endpoint, CauseChain.describe(cause));
             endpoints.markFailed(endpoint);
-            if (repeatable || MemberConnections.wasNotSent(cause)) {
+            if (repeatable || HttpSender.wasNotSent(cause)) {
                 attempt(call, repeatable, candidates, index + 1, reply);
             } else {
                 reply.complete(ProxyReplies.noResponse(index + 1));
@@ -124,60 +133,54 @@ final class HttpForwarder {
         });
     }
 
-    private static boolean needsAnotherMember(HttpResponse<Body> response) {
-        return response.statusCode() == MISDIRECTED
-                || (response.statusCode() == UNAVAILABLE
-                        && response.headers().firstValue(MemberState.HEADER).isPresent());
+    private static boolean needsAnotherMember(HttpResponse response) {
+        return response.getCode() == MISDIRECTED
+                || (response.getCode() == UNAVAILABLE
+                        && response.containsHeader(MemberState.HEADER));
     }
 
-    private CompletableFuture<HttpResponse<Body>> send(HttpCall call, Endpoint endpoint) {
-        HttpRequest.Builder request = HttpRequest.newBuilder();
-        if (!times.read().isZero()) {
-            request.timeout(times.read().plus(times.dial()).plus(times.write()));
+    private ClassicHttpRequest request(HttpCall call) {
+        ClassicHttpRequest request = HttpSender.request(call.method(), call.target());
+        ForwardedHeaders.request(call)
+                .forEach(field -> request.addHeader(field.name(), field.value()));
+        if (call.body().length > 0) {
+            request.setEntity(
+                    new EntityTemplate(
+                            call.body().length, null, null, out -> write(call.body(), out)));
         }
-        for (HttpField field : ForwardedHeaders.request(call)) {
-            request.header(field.name(), field.value());
+        return request;
+    }
+
+    /** Fails if the member accepts no chunk within the write timeout, which sockets lack. */
+    private void write(byte[] body, OutputStream out) throws IOException {
+        for (int at = 0; at < body.length; at += CHUNK_BYTES) {
+            Future<?> alarm =
+                    timer.schedule(
+                            Thread.currentThread()::interrupt,
+                            times.write().toMillis(),
+                            TimeUnit.MILLISECONDS);
+            try {
+                out.write(body, at, Math.min(CHUNK_BYTES, body.length - at));
+            } finally {
+                alarm.cancel(false);
+            }
         }
-        WriteTimeoutPublisher body = new WriteTimeoutPublisher(call.body());
-        request.method(
-                call.method(),
-                call.body().length == 0 ? HttpRequest.BodyPublishers.noBody() : body);
-        CompletableFuture<HttpResponse<Body>> exchange =
-                members.send(
-                        endpoints.destination(List.of(endpoint)),
-                        call.target(),
-                        request,
-                        this::body);
-        body.watch(timer, times.write(), () -> exchange.cancel(true));
-        return exchange;
     }
 
-    private HttpResponse.BodySubscriber<Body> body(HttpResponse.ResponseInfo head) {
-        OptionalLong length = head.headers().firstValueAsLong("content-length");
-        HttpResponse.BodySubscriber<Body> subscriber =
-                length.isPresent() && length.getAsLong() <= WHOLE_BYTES_MAX
-                        ? BodySubscribers.mapping(
-                                BodySubscribers.ofByteArray(),
-                                whole -> new Body(whole, Optional.empty()))
-                        : BodySubscribers.mapping(
-                                BodySubscribers.ofPublisher(),
-                                stream -> new Body(new byte[0], Optional.of(stream)));
-        return times.read().isZero()
-                ? subscriber
-                : new ReadTimeoutSubscriber<>(subscriber, timer, times.read());
-    }
-
-    private static HttpReply reply(HttpResponse<Body> response) {
-        List<HttpField> fields = new ArrayList<>();
-        response.headers()
-                .map()
-                .forEach((name, values) ->
-                        values.forEach(value -> fields.add(new HttpField(name, value))));
-        Body body = response.body();
-        return new HttpReply(
-                response.statusCode(),
-                ForwardedHeaders.response(fields),
-                body.whole(),
-                body.stream());
+    /** Completes the reply, and returns true when its body has been passed on. */
+    private static boolean pass(ClassicHttpResponse response, CompletableFuture<HttpReply> reply)
+            throws IOException {
+        List<HttpField> fields = ForwardedHeaders.response(HttpField.of(response));
+        long length = response.getEntity() == null ? 0 : response.getEntity().getContentLength();
+        if (length >= 0 && length <= WHOLE_BYTES_MAX) {
+            reply.complete(
+                    new HttpReply(response.getCode(), fields, HttpResult.read(response).body()));
+        } else {
+            InputStream content = response.getEntity().getContent();
+            RelayedBody body = new RelayedBody();
+            reply.complete(HttpReply.streamed(response.getCode(), fields, body));
+            body.copy(content);
+        }
+        return true;
     }
 }

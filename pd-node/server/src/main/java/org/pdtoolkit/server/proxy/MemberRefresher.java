@@ -91,8 +91,6 @@ final class MemberRefresher implements AutoCloseable {
     }
 
     private void run() {
-        // Create the HTTP client here rather than on the event loop of the first request.
-        members.prepareHttp();
         try {
             while (true) {
                 long left = poll() ? settings.times().refresh().toNanos() : 0;

@@ -74,13 +74,15 @@ class ArchitectureTest {
             schedule  | bytes units
             wire      | bytes
             placement | bytes kv schedule
-            member    | bytes units storage raft kv
-            net       | bytes units kv wire
+            http      | kv
+            member    | bytes units storage raft kv http
+            net       | bytes units kv http wire
             cluster   | bytes units storage kv schedule placement wire
             config    | bytes units storage kv member wire net
             etcdapi   | bytes kv wire net
-            pdapi     | bytes units kv schedule placement wire net cluster
-            tools | bytes units storage raft kv member schedule placement wire net cluster config
+            pdapi     | bytes units kv http schedule placement wire net cluster
+            tools | bytes units storage raft kv http member \
+            schedule placement wire net cluster config
             """;
 
     /**
@@ -359,7 +361,7 @@ class ArchitectureTest {
                         .resideInAPackage(CLUSTER)
                         .should()
                         .dependOnClassesThat(
-                                resideInAnyPackage("io.grpc..", "io.netty..", "java.net.http..")));
+                                resideInAnyPackage("io.grpc..", "io.netty..", "org.apache.hc..")));
     }
 
     @Test

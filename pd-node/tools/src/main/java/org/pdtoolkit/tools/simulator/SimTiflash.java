@@ -9,9 +9,6 @@ import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -19,6 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ContentType;
+import org.apache.hc.core5.http.io.entity.StringEntity;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+import org.pdtoolkit.http.HttpResult;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.wire.metapb.StoreLabel;
@@ -101,15 +104,12 @@ final class SimTiflash implements AutoCloseable {
                         tables ? hex(keys.boundary(1, 20)) : "",
                         tables ? hex(keys.boundary(4, 20)) : "",
                         Math.min(tiflashStores, REPLICAS_MAX));
-        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-        TlsContexts.configure(builder, tls);
-        HttpClient client = builder.build();
         long end = PdSession.millis() + PdSession.BOOTSTRAP_SECONDS * 1_000L;
         for (int attempt = 0; ; attempt++) {
             String config = urls.get(attempt % urls.size()) + "/pd/api/v1/config/";
             try {
-                post(client, config + "rule_group", GROUP);
-                post(client, config + "rule", rule);
+                post(tls, config + "rule_group", GROUP);
+                post(tls, config + "rule", rule);
                 return;
             } catch (IOException e) {
                 if (PdSession.millis() > end) {
@@ -124,25 +124,19 @@ final class SimTiflash implements AutoCloseable {
         return HexFormat.of().formatHex(key.toByteArray());
     }
 
-    private static void post(HttpClient client, String url, String json) throws IOException {
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(url))
-                        .timeout(Duration.ofSeconds(PdSession.CALL_SECONDS))
-                        .POST(HttpRequest.BodyPublishers.ofString(json))
-                        .build();
-        try {
-            HttpResponse<String> response =
-                    client.send(request, HttpResponse.BodyHandlers.ofString());
-            String failure = url + " returned " + response.statusCode() + ": " + response.body();
-            if (response.statusCode() >= 500) {
+    private static void post(Optional<TlsFiles> tls, String url, String json) throws IOException {
+        ClassicHttpRequest request = new BasicClassicHttpRequest("POST", URI.create(url));
+        request.setEntity(new StringEntity(json, ContentType.APPLICATION_JSON));
+        Duration timeout = Duration.ofSeconds(PdSession.CALL_SECONDS);
+        try (HttpSender sender = TlsContexts.http(tls, timeout)) {
+            HttpResult response = sender.call(request, timeout, 1 << 20);
+            String failure = url + " returned " + response.status() + ": " + response.text();
+            if (response.status() >= 500) {
                 throw new IOException(failure);
             }
-            if (response.statusCode() != 200) {
+            if (response.status() != 200) {
                 throw new StoresException("PD rejected the rule of TiFlash: " + failure.strip());
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StoresException("interrupted");
         }
     }
 

@@ -9,10 +9,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -28,9 +27,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.TlsSettings;
+import org.pdtoolkit.http.HttpResult;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.kv.group.History;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.peer.PeerHttpClient;
@@ -179,12 +181,12 @@ final class RepairClient implements RepairTarget, AutoCloseable {
         return urls.stream().sorted(Comparator.comparing(url -> !dialer.prefers(url))).toList();
     }
 
-    /** pd-node 0.3.0 and members with etcd-only have no identity route. */
+    /** Members with etcd-only have no identity route. */
     @Override
     public History history() {
         try {
-            HttpResponse<byte[]> reply = identity();
-            int status = reply.statusCode();
+            HttpResult reply = identity();
+            int status = reply.status();
             if (status == HttpURLConnection.HTTP_NOT_FOUND
                     || status == HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
                 return History.NONE;
@@ -208,17 +210,13 @@ final class RepairClient implements RepairTarget, AutoCloseable {
         }
     }
 
-    private HttpResponse<byte[]> identity() throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder();
+    private HttpResult identity() throws IOException {
+        ClassicHttpRequest request = HttpSender.request("GET", "/pd/api/v1/admin/identity");
         if (headers.containsKey(AUTHORIZATION)) {
-            request.header("Authorization", headers.get(AUTHORIZATION));
+            request.addHeader("Authorization", headers.get(AUTHORIZATION));
         }
         try {
-            return channels.send(
-                            Destination.at(endpoint),
-                            "/pd/api/v1/admin/identity",
-                            request,
-                            HttpResponse.BodyHandlers.ofByteArray())
+            return channels.send(Destination.at(endpoint), request, Duration.ZERO, HttpResult::read)
                     .orTimeout(CALL_SECONDS, TimeUnit.SECONDS)
                     .join();
         } catch (CompletionException e) {

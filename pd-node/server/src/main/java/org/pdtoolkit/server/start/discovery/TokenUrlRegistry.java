@@ -1,28 +1,27 @@
 package org.pdtoolkit.server.start.discovery;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetSocketAddress;
-import java.net.ProxySelector;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
+import org.apache.hc.client5.http.impl.DefaultRedirectStrategy;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ContentType;
+import org.apache.hc.core5.http.HttpHost;
+import org.apache.hc.core5.http.HttpRequest;
+import org.apache.hc.core5.http.io.entity.StringEntity;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+import org.apache.hc.core5.http.protocol.HttpContext;
+import org.pdtoolkit.http.HttpResult;
+import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.kv.group.MemberUrl;
 import org.pdtoolkit.member.start.NodeStartException;
-import org.pdtoolkit.net.port.LazyHttpClient;
 import org.pdtoolkit.raft.Entry;
 import org.pdtoolkit.server.start.discovery.KeysReply.Node;
 
@@ -31,7 +30,6 @@ import org.pdtoolkit.server.start.discovery.KeysReply.Node;
  * {@code <url>/_config/size} and {@code <url>/<id>}; members are ordered by creation index.
  */
 final class TokenUrlRegistry implements Registry {
-    private static final Logger LOG = LogManager.getLogger(TokenUrlRegistry.class);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     /**
@@ -56,7 +54,7 @@ final class TokenUrlRegistry implements Registry {
 
     private final String url;
     private final Timeouts timeouts;
-    private final LazyHttpClient client;
+    private final HttpSender client;
 
     /** Whether a registration request got no response and so may have succeeded. */
     private boolean unanswered;
@@ -74,17 +72,25 @@ final class TokenUrlRegistry implements Registry {
         this.timeouts = timeouts;
         this.url = url.toString().replaceAll("/+$", "");
         client =
-                new LazyHttpClient(
+                new HttpSender(
                         CONNECT_TIMEOUT,
+                        HttpSender::systemTls,
                         builder -> {
-                            builder.followRedirects(HttpClient.Redirect.NORMAL);
-                            proxy.map(TokenUrlRegistry::selector).ifPresent(builder::proxy);
+                            builder.setRedirectStrategy(new NoDowngrade());
+                            proxy.map(address ->
+                                            HttpSender.target(
+                                                    MemberUrl.of(address.toString()), null))
+                                    .ifPresent(builder::setProxy);
                         });
     }
 
-    private static ProxySelector selector(URI proxy) {
-        return ProxySelector.of(
-                new InetSocketAddress(MemberUrl.of(proxy.toString()).host(), proxy.getPort()));
+    /** Follows redirects, except from https to http. */
+    private static final class NoDowngrade extends DefaultRedirectStrategy {
+        @Override
+        public boolean isRedirectAllowed(
+                HttpHost from, HttpHost to, HttpRequest redirect, HttpContext context) {
+            return from.getSchemeName().equals("http") || to.getSchemeName().equals("https");
+        }
     }
 
     @Override
@@ -111,13 +117,12 @@ final class TokenUrlRegistry implements Registry {
     @Override
     public void register(Entry entry) throws RegistryUnavailableException {
         String form = "value=" + URLEncoder.encode(entry.text(), StandardCharsets.UTF_8);
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder()
-                        .header("Content-Type", "application/x-www-form-urlencoded")
-                        .PUT(HttpRequest.BodyPublishers.ofString(form));
+        ClassicHttpRequest request = request("PUT", "/" + entry.id() + "?prevExist=false");
+        request.setEntity(
+                new StringEntity(form, ContentType.create("application/x-www-form-urlencoded")));
         KeysReply reply;
         try {
-            reply = send("/" + entry.id() + "?prevExist=false", request, timeouts.answer());
+            reply = send(request, timeouts.answer());
         } catch (RegistryUnavailableException e) {
             unanswered = true;
             throw e;
@@ -139,7 +144,7 @@ final class TokenUrlRegistry implements Registry {
         long begin = System.nanoTime();
         KeysReply reply;
         try {
-            reply = send(query, HttpRequest.newBuilder(), timeouts.poll());
+            reply = send(request("GET", query), timeouts.poll());
         } catch (EmptyResponseException e) {
             // Servers and load balancers end an idle long poll with an empty response, so treat it
             // as an error only if it came too quickly.
@@ -154,56 +159,34 @@ final class TokenUrlRegistry implements Registry {
     }
 
     private KeysReply get(String path) throws RegistryUnavailableException {
-        return send(path, HttpRequest.newBuilder(), timeouts.answer());
+        return send(request("GET", path), timeouts.answer());
     }
 
-    private KeysReply send(String path, HttpRequest.Builder request, Duration within)
+    private ClassicHttpRequest request(String method, String path) {
+        return new BasicClassicHttpRequest(method, URI.create(url + path));
+    }
+
+    private KeysReply send(ClassicHttpRequest request, Duration within)
             throws RegistryUnavailableException {
-        CompletableFuture<HttpResponse<InputStream>> exchange =
-                client.send(url + path, request, HttpResponse.BodyHandlers.ofInputStream());
-        // Enforce a timeout on the body too, because the HTTP client's own timeout covers only the
-        // headers.
-        CompletableFuture.delayedExecutor(within.toMillis(), TimeUnit.MILLISECONDS)
-                .execute(() -> abort(exchange));
+        HttpResult response;
         try {
-            HttpResponse<InputStream> response = exchange.get();
-            byte[] body;
-            try (InputStream in = response.body()) {
-                body = in.readNBytes(REPLY_BYTES_MAX);
-            }
-            if (response.statusCode() >= 500) {
-                throw new RegistryUnavailableException(url + ": HTTP " + response.statusCode());
-            }
-            if (new String(body, StandardCharsets.UTF_8).isBlank()) {
-                throw new EmptyResponseException(url + ": empty response");
-            }
-            return KeysReply.parse(
-                    body, response.headers().firstValueAsLong("X-Etcd-Index").orElse(0));
-        } catch (CancellationException e) {
+            response = client.call(request, within, REPLY_BYTES_MAX);
+        } catch (SocketTimeoutException e) {
             throw new RegistryUnavailableException(url + ": timed out", e);
         } catch (IOException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new NodeStartException("interrupted while waiting for discovery", e);
+            }
             throw new RegistryUnavailableException(url + ": " + e, e);
-        } catch (ExecutionException e) {
-            boolean tooLate = e.getCause() instanceof CancellationException;
-            throw new RegistryUnavailableException(
-                    url + ": " + (tooLate ? "timed out" : e.getCause()), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new NodeStartException("interrupted while waiting for discovery", e);
         }
-    }
-
-    private static void abort(CompletableFuture<HttpResponse<InputStream>> exchange) {
-        if (exchange.cancel(true) || exchange.isCompletedExceptionally()) {
-            return;
+        if (response.status() >= 500) {
+            throw new RegistryUnavailableException(url + ": HTTP " + response.status());
         }
-        try {
-            // Close the body on timeout. This makes a blocked read fail, and has no effect if the
-            // body has already been read.
-            exchange.join().body().close();
-        } catch (IOException e) {
-            LOG.debug("cannot close a discovery response that timed out", e);
+        if (response.text().isBlank()) {
+            throw new EmptyResponseException(url + ": empty response");
         }
+        return KeysReply.parse(
+                response.body(), response.header("X-Etcd-Index").map(Long::valueOf).orElse(0L));
     }
 
     private static String lastPart(String key) {

@@ -1,0 +1,2 @@
+/** The HTTP client of the server and its tools. */
+package org.pdtoolkit.http;
