@@ -20,5 +20,11 @@
       <groupId>commons-io</groupId>
       <artifactId>commons-io</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+      <!-- Only the modules that read JSON or YAML need Jackson and SnakeYAML. -->
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 </project>

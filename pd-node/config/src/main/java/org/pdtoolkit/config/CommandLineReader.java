@@ -29,7 +29,7 @@ final class CommandLineReader {
     private CommandLineReader() {}
 
     static Flags read(String[] args) {
-        CommandLine parser = parser(String.join(" ", args));
+        CommandLine parser = parser();
         ParseResult result = parser.parseArgs(normalise(args));
         ConfigLayer settings = new ConfigLayer();
 
@@ -52,11 +52,7 @@ final class CommandLineReader {
                 result.isUsageHelpRequested(), result.isVersionHelpRequested(), settings, problems);
     }
 
-    /**
-     * Builds a parser for only the flags that occur in the command line, because declaring every
-     * flag slows down start-up.
-     */
-    private static CommandLine parser(String line) {
+    private static CommandLine parser() {
         CommandSpec spec = CommandSpec.create().name("pd-node");
         // Declare each alias as a separate option, so that conflicting aliases can be reported.
         for (ConfigKey<?> key : ConfigSchema.options()) {
@@ -65,20 +61,15 @@ final class CommandLineReader {
             if (key.letter() != 0) {
                 names.add("-" + key.letter());
             }
-            if (key.letter() != 0 || line.contains(key.name())) {
-                spec.addOption(option(names, key.isSwitch()).userObject(key).build());
-            }
-            for (String alias : line.contains(EXPERIMENTAL) ? key.etcdFlagNames() : key.aliases()) {
-                if (!alias.equals(key.name()) && line.contains(alias)) {
+            spec.addOption(option(names, key.isSwitch()).userObject(key).build());
+            for (String alias : key.etcdFlagNames()) {
+                if (!alias.equals(key.name())) {
                     spec.addOption(
                             option(List.of("--" + alias), key.isSwitch()).userObject(key).build());
                 }
             }
         }
         for (String flag : UnimplementedOptions.etcdFlags()) {
-            if (!line.contains(flag)) {
-                continue;
-            }
             boolean isSwitch = UnimplementedOptions.isEtcdSwitch(flag);
             spec.addOption(option(List.of("--" + flag), isSwitch).build());
             String experimental = EXPERIMENTAL + flag;

@@ -1,21 +1,28 @@
 package org.pdtoolkit.config;
 
 import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.dataformat.toml.TomlFactory;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigDecimal;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.pdtoolkit.storage.support.FileAccess;
 import org.pdtoolkit.units.BomText;
+import org.pdtoolkit.units.PlainTree;
+import org.pdtoolkit.units.YamlReader;
 
 /**
  * Reads a configuration file, in TOML (PD) or YAML (etcd), into dotted keys and raw values. The
@@ -25,11 +32,10 @@ public final class ConfigFile {
     /** The maximum file size, which prevents loading an unrelated large file into memory. */
     public static final long FILE_BYTES_MAX = 1 << 20;
 
-    /** The limit on what aliases and the names of sections repeat. */
-    static final long EXPANDED_CHARS_MAX = 8 * FILE_BYTES_MAX;
+    /** The limit on what the names of sections repeat. */
+    private static final long EXPANDED_CHARS_MAX = 8 * FILE_BYTES_MAX;
 
-    /** The maximum nesting depth of a setting's value. */
-    private static final int VALUE_DEPTH_MAX = 4;
+    private static final int DEPTH_MAX = 32;
 
     /** The content of pipes, which a reload would otherwise find empty. */
     private static final Map<Path, byte[]> PIPES = new ConcurrentHashMap<>();
@@ -44,9 +50,10 @@ public final class ConfigFile {
     /**
      * The content of a file.
      *
-     * @param values the values by dotted key, in file order
+     * @param values the values by dotted key, in file order: Long, BigDecimal, Boolean, String,
+     *     List, Map or null
      */
-    record Content(Map<String, JsonNode> values, boolean yaml) {}
+    record Content(Map<String, Object> values, boolean yaml) {}
 
     private ConfigFile() {}
 
@@ -57,8 +64,8 @@ public final class ConfigFile {
      *     path
      */
     static Content read(Path file) throws ConfigValueException {
-        JsonNode root;
-        boolean yaml = false;
+        Map<?, ?> root;
+        boolean yaml;
         try {
             FileAccess.requireReadable(file);
             if (!Files.exists(file) || Files.isDirectory(file)) {
@@ -72,14 +79,18 @@ public final class ConfigFile {
             }
             String text = BomText.decode(content);
             yaml = isYaml(file, text);
-            root = yaml ? YamlTree.read(text) : TomlTree.read(text);
+            root = yaml ? YamlTree.parse(text) : toml(text);
+        } catch (YamlReader.Refusal e) {
+            throw new ConfigValueException(
+                    "configuration file %s, line %d is not valid YAML: %s; %s"
+                            .formatted(file, e.line, e.getMessage(), e.hint));
         } catch (JacksonException e) {
             String where = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
             throw new ConfigValueException(
                     "configuration file "
                             + file
                             + where
-                            + (yaml ? " is not valid YAML: " : " is not valid TOML: ")
+                            + " is not valid TOML: "
                             + e.getOriginalMessage());
         } catch (CharacterCodingException e) {
             throw new ConfigValueException("configuration file " + file + " is not UTF-8 text");
@@ -90,7 +101,7 @@ public final class ConfigFile {
                             + " cannot be read: "
                             + FileAccess.explain(e).orElse(e.toString()));
         }
-        Map<String, JsonNode> values = new LinkedHashMap<>();
+        Map<String, Object> values = new LinkedHashMap<>();
         flatten(file, "", root, values, 0);
         return new Content(values, yaml);
     }
@@ -123,21 +134,23 @@ public final class ConfigFile {
 
     /** Adds the values under their dotted keys, and returns the length of all keys so far. */
     private static long flatten(
-            Path file, String prefix, JsonNode node, Map<String, JsonNode> values, long before)
+            Path file, String prefix, Map<?, ?> node, Map<String, Object> values, long before)
             throws ConfigValueException {
         long characters = before;
-        for (Map.Entry<String, JsonNode> field : node.properties()) {
-            String key = prefix.isEmpty() ? field.getKey() : prefix + "." + field.getKey();
-            JsonNode value = field.getValue();
+        for (Map.Entry<?, ?> field : node.entrySet()) {
+            String key = (prefix.isEmpty() ? "" : prefix + ".") + field.getKey();
+            Object value = field.getValue();
             characters += key.length();
             if (characters > EXPANDED_CHARS_MAX) {
                 throw new ConfigValueException(
                         "configuration file %s has more than 8 MiB of keys; shorten their names"
                                 .formatted(file));
             }
-            if (value.isObject()) {
-                characters = flatten(file, key, value, values, characters);
-            } else if (!values.computeIfAbsent(key, first -> value).equals(value)) {
+            if (value instanceof Map<?, ?> table) {
+                characters = flatten(file, key, table, values, characters);
+            } else if (!values.containsKey(key)) {
+                values.put(key, value);
+            } else if (!Objects.equals(values.get(key), value)) {
                 throw new ConfigValueException(
                         "configuration file %s sets %s twice, to different values; remove one"
                                 .formatted(file, key));
@@ -146,48 +159,39 @@ public final class ConfigFile {
         return characters;
     }
 
-    /** Returns a value as Long, BigDecimal, Boolean, String, List, Map or null. */
-    static Object toJava(JsonNode value) {
-        return toJava(value, VALUE_DEPTH_MAX);
+    static Map<?, ?> toml(String text) throws IOException {
+        TomlFactory factory = new TomlFactory();
+        factory.setStreamReadConstraints(
+                StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build());
+        try (JsonParser parser = factory.createParser(text)) {
+            parser.nextToken();
+            return (Map<?, ?>)
+                    PlainTree.read(
+                            parser,
+                            token ->
+                                    scalar(token) instanceof BigDecimal number
+                                                    && token.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+                                            ? number.stripTrailingZeros()
+                                            : scalar(token));
+        }
     }
 
-    private static Object toJava(JsonNode value, int depthLeft) {
-        if (value.isNull()) {
-            return null;
+    /** Returns a Long, a BigDecimal, or the text of anything else. */
+    static Object scalar(JsonParser parser) throws IOException {
+        if (!parser.currentToken().isNumeric()
+                || !Double.isFinite(parser.getNumberValue().doubleValue())) {
+            return parser.getText();
         }
-        if (value.isBoolean()) {
-            return value.booleanValue();
-        }
-        if (value.isNumber() && Double.isFinite(value.doubleValue())) {
-            return value.isIntegralNumber() && value.canConvertToLong()
-                    ? (Object) value.longValue()
-                    : value.decimalValue();
-        }
-        if (value.isValueNode() || depthLeft == 0) {
-            return value.asText();
-        }
-        if (value.isArray()) {
-            List<Object> items = new ArrayList<>();
-            value.forEach(item -> items.add(toJava(item, depthLeft - 1)));
-            return items;
-        }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        value.properties()
-                .forEach(field ->
-                        fields.put(field.getKey(), toJava(field.getValue(), depthLeft - 1)));
-        return fields;
+        BigDecimal number = new BigDecimal(parser.getNumberValue().toString());
+        return parser.isExpectedNumberIntToken() && number.unscaledValue().bitLength() < Long.SIZE
+                ? (Object) number.longValue()
+                : number;
     }
 
     /** Returns a value as it would be written in a flag. */
-    static String text(JsonNode value) {
-        if (value.isNull()) {
-            return "";
-        }
-        if (!value.isArray()) {
-            return value.asText();
-        }
-        List<String> items = new ArrayList<>();
-        value.forEach(item -> items.add(item.isValueNode() ? item.asText() : item.toString()));
-        return String.join(",", items);
+    static String text(Object value) {
+        return value instanceof List<?> items
+                ? items.stream().map(String::valueOf).collect(Collectors.joining(","))
+                : Objects.toString(value, "");
     }
 }

@@ -248,7 +248,7 @@ final class ConfigSources {
                     .forEach((key, value) -> {
                         if (UnimplementedOptions.isClusterSetting(key)
                                 && !Restrictions.isMeantBy(key)) {
-                            clusterSettings.put(key, ConfigFile.toJava(value));
+                            clusterSettings.put(key, value);
                         } else {
                             content.put(key, ConfigFile.text(value));
                         }

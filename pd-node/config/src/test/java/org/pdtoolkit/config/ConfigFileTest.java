@@ -124,11 +124,11 @@ class ConfigFileTest {
                     e.yml  | 42 | key: value
                     config | - name: a | key: value
                     e.json | [{"name": "a"}] | key: value
-                    config | name: a;---;data-dir: /d | line 3 is not valid YAML: expected one
+                    config | name: a;---;data-dir: /d | line 3 is not valid YAML: a second doc
                     config | name: a;...;data-dir: /d | not valid YAML
                     config | name: a;data-dir:/d | not valid YAML
                     config | name: a;data-dir = "/d" | not valid YAML
-                    config | log: &a;  file: *a | contains itself
+                    config | log: &a;  file: *a | unknown alias *a
                     config | name: *none | not valid YAML
                     e.json | {"name": "a"} {"lease": 3} | not valid YAML
                     e.json | {"name": "a"};garbage | not valid YAML
@@ -175,6 +175,40 @@ class ConfigFileTest {
                 IntStream.range(0, count).mapToObj(item::formatted).collect(Collectors.joining());
         String content = form.replace("LONG", "x".repeat(length)).replace("ITEMS", items);
         aFileThatCannotBeReadWholeIsRefused(name, content, "more than 8 MiB");
+    }
+
+    @Test
+    void aliasesDoNotNestPastTheStack() throws IOException {
+        StringBuilder content = new StringBuilder("a0: &a0 x;");
+        for (int i = 1; i < 150; i++) {
+            String value = "[".repeat(30) + "*a" + (i - 1) + "]".repeat(30);
+            content.append("a%d: &a%d %s;".formatted(i, i, value));
+        }
+        aFileThatCannotBeReadWholeIsRefused("e.yml", content.toString(), "levels of nesting");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    `# a comment`                     | {}
+                    a = [0, -1, 0x1f, 1_000]          | {a=[0, -1, 31, 1000]}
+                    a = [9223372036854775807, 18446744073709551615] \
+                    | {a=[9223372036854775807, 18446744073709551615]}
+                    a = [-0.0, 1.0, 0.80, 1e3, -inf]  | {a=[0, 1, 0.8, 1E+3, -Infinity]}
+                    a = [true, '', 'é', 07:32:00]     | {a=[true, , é, 07:32:00]}
+                    a.b = {c = [], 'd.e' = {}};[[f]];g = [[1]];[[f]] \
+                    | {a={b={c=[], d.e={}}}, f=[{g=[[1]]}, {}]}
+                    """)
+    void tomlBecomesPlainValues(String text, String expected) throws IOException {
+        assertEquals(expected, ConfigFile.toml(text.replace(';', '\n')).toString());
+    }
+
+    @Test
+    void dottedKeysDoNotNestPastTheStack() throws IOException {
+        aFileThatCannotBeReadWholeIsRefused("p.toml", "a.".repeat(100_000) + "a = 1", "nesting");
     }
 
     @Test

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import java.io.ByteArrayOutputStream;
@@ -12,11 +11,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import org.pdtoolkit.bytes.Bytes;
+import org.pdtoolkit.units.PlainTree;
 
 /**
  * Converts between JSON and plain Java values: {@code Map<String, Object>} in document order,
@@ -93,7 +89,8 @@ public final class JsonTree {
             if (parser.nextToken() == null) {
                 throw new IllegalArgumentException("empty JSON");
             }
-            Object value = new JsonTree(parser, request).read();
+            JsonTree scalars = new JsonTree(parser, request);
+            Object value = PlainTree.read(parser, same -> scalars.scalar());
             if (parser.nextToken() != null) {
                 throw new JsonParseException(
                         parser, "more than one JSON value", parser.currentTokenLocation());
@@ -104,33 +101,14 @@ public final class JsonTree {
         }
     }
 
-    private Object read() throws IOException {
+    private Object scalar() throws IOException {
         return switch (parser.currentToken()) {
-            case START_OBJECT -> {
-                Map<String, Object> fields = new LinkedHashMap<>();
-                while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                    String name = string(parser.currentName());
-                    parser.nextToken();
-                    fields.put(name, read());
-                }
-                yield fields;
-            }
-            case START_ARRAY -> {
-                List<Object> items = new ArrayList<>();
-                while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    items.add(read());
-                }
-                yield items;
-            }
-            case VALUE_STRING -> string(parser.getText());
             case VALUE_NUMBER_INT -> {
                 BigInteger number = parser.getBigIntegerValue();
                 yield number.bitLength() < Long.SIZE ? (Object) number.longValue() : finite(number);
             }
             case VALUE_NUMBER_FLOAT -> decimal();
-            case VALUE_TRUE -> true;
-            case VALUE_FALSE -> false;
-            default -> null;
+            default -> string(parser.getText());
         };
     }
 
@@ -175,38 +153,18 @@ public final class JsonTree {
     public static Bytes encode(Object value) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
-            write(json, value);
+            PlainTree.write(json, value, JsonTree::number);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return Bytes.wrap(out.toByteArray());
     }
 
-    private static void write(JsonGenerator json, Object value) throws IOException {
-        if (value instanceof Map<?, ?> fields) {
-            json.writeStartObject();
-            for (Map.Entry<?, ?> field : fields.entrySet()) {
-                json.writeFieldName((String) field.getKey());
-                write(json, field.getValue());
-            }
-            json.writeEndObject();
-        } else if (value instanceof List<?> items) {
-            json.writeStartArray();
-            for (Object item : items) {
-                write(json, item);
-            }
-            json.writeEndArray();
-        } else if (value instanceof Boolean flag) {
-            json.writeBoolean(flag);
-        } else if (value instanceof Double number) {
+    private static String number(Object value) {
+        if (value instanceof Double number) {
             BigDecimal exact = BigDecimal.valueOf(number).stripTrailingZeros();
-            json.writeNumber(exact.scale() < 0 ? exact.setScale(0) : exact);
-        } else if (value instanceof Number number) {
-            json.writeNumber(number.toString());
-        } else if (value == null) {
-            json.writeNull();
-        } else {
-            json.writeString((String) value);
+            return (exact.scale() < 0 ? exact.setScale(0) : exact).toString();
         }
+        return value instanceof Number ? value.toString() : null;
     }
 }

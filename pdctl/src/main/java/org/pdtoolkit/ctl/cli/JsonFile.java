@@ -16,20 +16,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.units.Located;
 
 /**
  * A JSON file written by the user. Each value keeps its line, for error messages.
  *
  * @param text the content, without a byte order mark
  */
-public record JsonFile(String name, String text, Value root) {
-    /**
-     * A JSON value.
-     *
-     * @param content a {@code Map} or {@code List} of {@code Value}, or a scalar as in {@link Json}
-     */
-    public record Value(Object content, int line) {}
-
+public record JsonFile(String name, String text, Located root) {
     /**
      * Reads a file.
      *
@@ -43,7 +37,7 @@ public record JsonFile(String name, String text, Value root) {
                         name + " is empty",
                         "the matching 'load' command writes a file in the expected format");
             }
-            Value root = value(parser);
+            Located root = value(parser);
             if (parser.nextToken() != null) {
                 throw new JsonParseException(
                         parser, "a second value follows the first; put them in one list");
@@ -56,7 +50,7 @@ public record JsonFile(String name, String text, Value root) {
         }
     }
 
-    private static Value value(JsonParser parser) throws IOException {
+    private static Located value(JsonParser parser) throws IOException {
         int line = parser.currentTokenLocation().getLineNr();
         Object content =
                 switch (parser.currentToken()) {
@@ -67,11 +61,11 @@ public record JsonFile(String name, String text, Value root) {
                     case VALUE_NULL -> null;
                     default -> parser.getText();
                 };
-        return new Value(content, line);
+        return new Located(content, line);
     }
 
-    private static Map<String, Value> fields(JsonParser parser) throws IOException {
-        Map<String, Value> fields = new LinkedHashMap<>();
+    private static Map<String, Located> fields(JsonParser parser) throws IOException {
+        Map<String, Located> fields = new LinkedHashMap<>();
         // PD matches field names without regard to case, and would keep only the last value.
         Set<String> seen = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         while (parser.nextToken() != JsonToken.END_OBJECT) {
@@ -88,8 +82,8 @@ public record JsonFile(String name, String text, Value root) {
         return fields;
     }
 
-    private static List<Value> items(JsonParser parser) throws IOException {
-        List<Value> items = new ArrayList<>();
+    private static List<Located> items(JsonParser parser) throws IOException {
+        List<Located> items = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             items.add(value(parser));
         }
@@ -121,7 +115,7 @@ public record JsonFile(String name, String text, Value root) {
     }
 
     /** Returns a usage error that names the file and the line of a value. */
-    public CtlException error(Value at, String message, String hint) {
+    public CtlException error(Located at, String message, String hint) {
         return CtlException.usage(name + ":" + at.line() + ": " + message, hint);
     }
 }

@@ -1,29 +1,21 @@
 package org.pdtoolkit.ctl.cli;
 
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.StringWriter;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.pdtoolkit.ctl.cli.JsonFile.Value;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.units.BomText;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
+import org.pdtoolkit.units.Located;
+import org.pdtoolkit.units.YamlReader;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.events.AliasEvent;
-import org.yaml.snakeyaml.events.DocumentStartEvent;
-import org.yaml.snakeyaml.events.Event;
-import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.reader.StreamReader;
 
@@ -32,44 +24,20 @@ import org.yaml.snakeyaml.reader.StreamReader;
  * caller converts it to the type that it expects. YAML's own typing would turn the key 74e5 into a
  * number, and the zone "no" into false.
  */
-public final class YamlFile {
+public final class YamlFile extends YamlReader {
     /** The file name that stands for standard input. */
     public static final String STANDARD_INPUT = "-";
-
-    private static final int DEPTH_MAX = 32;
-
-    /** The limit on what aliases repeat. A value counts its characters and {@link #VALUE_SIZE}. */
-    private static final long REPEATED_MAX = 16 << 20;
-
-    private static final int VALUE_SIZE = 16;
-
-    /** The parser copies the prefix of a %TAG directive for each value that uses it. */
-    private static final int TAG_CHARS_MAX = 256;
 
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
 
     private static final Pattern FENCE = Pattern.compile("(?m)^```\\w*$");
     private static final Pattern PASTED_SPACE = Pattern.compile("(?m)(?<=^|[-:, \\xA0])\\xA0");
 
-    private final String name;
-    private final Iterator<Event> events;
-    private final Map<String, Anchor> anchors = new HashMap<>();
-
-    private record Anchor(Object content, long size) {}
-
-    /** The size of the values read so far, and the part of it that aliases stand for. */
-    private long size;
-
-    private long repeated;
-
     /** Shares equal strings, which are most of a file with many rules. */
     private final Map<String, String> strings = new HashMap<>();
 
-    private YamlFile(String name, String text) {
-        this.name = name;
-        LoaderOptions options = new LoaderOptions();
-        options.setCodePointLimit(Integer.MAX_VALUE);
-        events = new Yaml(options).parse(new StringReader(text)).iterator();
+    private YamlFile() {
+        super(16);
     }
 
     /**
@@ -81,12 +49,12 @@ public final class YamlFile {
         boolean piped = file.equals(STANDARD_INPUT);
         String name = piped ? "standard input" : file;
         String text = piped ? standardInput(call.session()) : content(call, file);
-        // JSON may be indented with tabs, and has none inside its strings.
-        String yaml = text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text;
         // Text copied from a web page or a chat has no-break spaces and Markdown's fences.
-        yaml = PASTED_SPACE.matcher(FENCE.matcher(yaml).replaceAll("")).replaceAll(" ");
+        String yaml = PASTED_SPACE.matcher(FENCE.matcher(text).replaceAll("")).replaceAll(" ");
         try {
-            return new JsonFile(name, text, new YamlFile(name, yaml).document());
+            return new JsonFile(name, text, new YamlFile().read(yaml));
+        } catch (Refusal e) {
+            throw CtlException.usage(name + ":" + e.line + ": " + e.getMessage(), e.hint);
         } catch (YAMLException e) {
             throw invalid(name, text, e);
         }
@@ -116,97 +84,27 @@ public final class YamlFile {
         }
     }
 
-    private Value document() {
-        Value root = new Value(null, 1);
-        while (events.hasNext()) {
-            if (events.next() instanceof DocumentStartEvent start) {
-                if (start.getTags() != null
-                        && String.join("", start.getTags().values()).length() > TAG_CHARS_MAX) {
-                    int line = start.getStartMark().getLine() + 1;
-                    throw error(line, "a %TAG directive is too long", "remove it");
-                }
-                Value next = value(events.next(), 0);
-                if (next.content() != null && root.content() != null) {
-                    throw error(next.line(), "a second document follows '---'", "merge the two");
-                }
-                root = next.content() == null ? root : next;
-            }
-        }
-        return root;
+    @Override
+    protected Object scalar(ScalarEvent event) {
+        boolean absent = event.isPlain() && NULLS.contains(event.getValue());
+        return absent ? null : strings.computeIfAbsent(event.getValue(), text -> text);
     }
 
-    private Value value(Event event, int depth) {
-        int line = event.getStartMark().getLine() + 1;
-        if (depth > DEPTH_MAX) {
-            throw error(line, "more than " + DEPTH_MAX + " levels of nesting", "correct the line");
-        }
-        String anchor = ((NodeEvent) event).getAnchor();
-        if (event instanceof AliasEvent) {
-            if (!anchors.containsKey(anchor)) {
-                throw error(line, "unknown alias *" + anchor, "define &" + anchor + " above");
-            }
-            Anchor target = anchors.get(anchor);
-            size += target.size();
-            repeated += target.size();
-            if (repeated > REPEATED_MAX) {
-                throw error(
-                        line,
-                        "the aliases stand for more than 16 MiB of text",
-                        "split the file, or nest fewer aliases");
-            }
-            return new Value(target.content(), line);
-        }
-        long before = size;
-        size += VALUE_SIZE;
-        Object content;
-        if (event instanceof ScalarEvent scalar) {
-            size += scalar.getValue().length();
-            boolean absent = scalar.isPlain() && NULLS.contains(scalar.getValue());
-            content = absent ? null : strings.computeIfAbsent(scalar.getValue(), text -> text);
-        } else {
-            content = event.is(Event.ID.MappingStart) ? fields(depth + 1) : items(depth + 1);
-        }
-        if (anchor != null) {
-            anchors.put(anchor, new Anchor(content, size - before));
-        }
-        return new Value(content, line);
-    }
-
-    private List<Value> items(int depth) {
-        List<Value> items = new ArrayList<>();
-        for (Event next = events.next(); !next.is(Event.ID.SequenceEnd); next = events.next()) {
-            items.add(value(next, depth));
-        }
-        return items;
-    }
-
-    private Map<Object, Object> fields(int depth) {
-        Map<Object, Object> fields = new LinkedHashMap<>();
+    @Override
+    protected Map<Object, Object> mapping(List<Map.Entry<String, Located>> fields) {
+        Map<Object, Object> mapping = new LinkedHashMap<>();
         Map<String, Integer> lines = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        for (Event next = events.next(); !next.is(Event.ID.MappingEnd); next = events.next()) {
-            Value key = value(next, depth);
-            if (!(key.content() instanceof String field)) {
-                throw error(key.line(), "expected a name before ':'", "correct the line");
-            }
-            Integer first = lines.put(field, key.line());
+        for (Map.Entry<String, Located> field : fields) {
+            Integer first = lines.put(field.getKey(), field.getValue().line());
             if (first != null) {
-                throw error(
-                        key.line(),
-                        "'" + field + "' appears twice, first in line " + first,
+                throw new Refusal(
+                        field.getValue().line(),
+                        "'" + field.getKey() + "' appears twice, first in line " + first,
                         "remove one, or merge the two");
             }
-            Object content = value(events.next(), depth).content();
-            if (field.equals("<<") && content instanceof Map<?, ?> merged) {
-                merged.forEach(fields::putIfAbsent);
-            } else {
-                fields.put(field, new Value(content, key.line()));
-            }
+            mapping.put(field.getKey(), field.getValue());
         }
-        return fields;
-    }
-
-    private CtlException error(int line, String message, String hint) {
-        return CtlException.usage(name + ":" + line + ": " + message, hint);
+        return mapping;
     }
 
     private static CtlException invalid(String name, String text, YAMLException e) {

@@ -19,20 +19,33 @@ public final class EncodedKey {
      * @throws IllegalArgumentException if {@code key} is not validly encoded
      */
     public static Bytes decode(Bytes key) {
+        return decode(key, true);
+    }
+
+    /** Returns the raw key whatever its padding, or null if a group or a marker is invalid. */
+    public static Bytes decodeOrNull(Bytes key) {
+        return decode(key, false);
+    }
+
+    private static Bytes decode(Bytes key, boolean strict) {
         byte[] plain = new byte[key.size()];
         int size = 0;
         for (int group = 0; ; group += GROUP + 1) {
-            if (key.size() < group + GROUP + 1) {
-                throw new IllegalArgumentException("insufficient bytes to decode value");
-            }
-            int zeros = 0xff - (key.at(group + GROUP) & 0xff);
-            if (zeros > GROUP) {
-                throw new IllegalArgumentException("invalid marker byte, " + quoted(key, group));
+            boolean cut = key.size() < group + GROUP + 1;
+            int zeros = cut ? 0 : 0xff - (key.at(group + GROUP) & 0xff);
+            if (cut || zeros > GROUP) {
+                if (!strict) {
+                    return null;
+                }
+                throw new IllegalArgumentException(
+                        cut
+                                ? "insufficient bytes to decode value"
+                                : "invalid marker byte, " + quoted(key, group));
             }
             for (int i = group; i < group + GROUP; i++) {
                 if (i < group + GROUP - zeros) {
                     plain[size++] = key.at(i);
-                } else if (key.at(i) != 0) {
+                } else if (strict && key.at(i) != 0) {
                     throw new IllegalArgumentException(
                             "invalid padding byte, " + quoted(key, group));
                 }

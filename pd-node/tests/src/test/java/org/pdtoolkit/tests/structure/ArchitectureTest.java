@@ -72,7 +72,7 @@ class ArchitectureTest {
             raft      |
             kv        | bytes storage
             schedule  | bytes units
-            wire      | bytes
+            wire      | bytes units
             placement | bytes kv schedule
             http      | kv
             member    | bytes units storage raft kv http

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.PrettyPrinter;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
@@ -12,10 +11,9 @@ import com.fasterxml.jackson.core.util.Separators;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.units.PlainTree;
 
 /**
  * JSON as plain Java values: {@code Map} (insertion-ordered), {@code List}, {@code String}, {@link
@@ -75,37 +73,14 @@ public final class Json {
 
     /** Reads the value at the parser's current token. */
     public static Object value(JsonParser parser) throws IOException {
-        JsonToken token = parser.currentToken();
-        if (token == null) {
+        if (parser.currentToken() == null) {
             throw notJson("the input is empty", null);
         }
-        return switch (token) {
-            case START_OBJECT -> object(parser);
-            case START_ARRAY -> array(parser);
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Num(parser.getText());
-            case VALUE_TRUE -> Boolean.TRUE;
-            case VALUE_FALSE -> Boolean.FALSE;
-            case VALUE_NULL -> null;
-            default -> parser.getText();
-        };
+        return PlainTree.read(parser, Json::scalar);
     }
 
-    private static Map<String, Object> object(JsonParser parser) throws IOException {
-        Map<String, Object> map = new LinkedHashMap<>();
-        while (parser.nextToken() != JsonToken.END_OBJECT) {
-            String name = parser.currentName();
-            parser.nextToken();
-            map.put(name, value(parser));
-        }
-        return map;
-    }
-
-    private static List<Object> array(JsonParser parser) throws IOException {
-        List<Object> list = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            list.add(value(parser));
-        }
-        return list;
+    private static Object scalar(JsonParser parser) throws IOException {
+        return parser.currentToken().isNumeric() ? new Num(parser.getText()) : parser.getText();
     }
 
     /**
@@ -167,36 +142,17 @@ public final class Json {
             if (printer != null) {
                 generator.setPrettyPrinter(printer);
             }
-            write(tree, generator);
+            PlainTree.write(
+                    generator,
+                    tree,
+                    value ->
+                            value instanceof Num || value instanceof Number
+                                    ? value.toString()
+                                    : null);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return text.toString();
-    }
-
-    private static void write(Object tree, JsonGenerator generator) throws IOException {
-        if (tree instanceof Map<?, ?> map) {
-            generator.writeStartObject();
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                generator.writeFieldName(entry.getKey().toString());
-                write(entry.getValue(), generator);
-            }
-            generator.writeEndObject();
-        } else if (tree instanceof List<?> list) {
-            generator.writeStartArray();
-            for (Object item : list) {
-                write(item, generator);
-            }
-            generator.writeEndArray();
-        } else if (tree instanceof Num || tree instanceof Number) {
-            generator.writeNumber(tree.toString());
-        } else if (tree instanceof Boolean flag) {
-            generator.writeBoolean(flag);
-        } else if (tree == null) {
-            generator.writeNull();
-        } else {
-            generator.writeString(tree.toString());
-        }
     }
 
     /** Returns an unsigned 64-bit number. */

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.pdtoolkit.ctl.cli.ApiCommands;
-import org.pdtoolkit.ctl.cli.JsonFile.Value;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
@@ -28,6 +27,7 @@ import org.pdtoolkit.schedule.rule.RuleSet;
 import org.pdtoolkit.schedule.store.Store;
 import org.pdtoolkit.schedule.store.StoreInfo;
 import org.pdtoolkit.schedule.store.StoreTable;
+import org.pdtoolkit.units.Located;
 
 /**
  * Validates the rule groups in a settings file with the scheduler's own code, and plans one request
@@ -48,7 +48,7 @@ final class PlacementChanges {
     private final SettingChanges settings;
     private final StoreChanges stores;
     private final Settings wanted;
-    private final Value section;
+    private final Located section;
 
     /** The rules before this step, when the replication settings have changed already. */
     private RuleSet current;
@@ -57,8 +57,8 @@ final class PlacementChanges {
     private final Map<Rule.Key, Rule> edits = new TreeMap<>();
 
     private final Map<String, RuleGroup> groupEdits = new TreeMap<>();
-    private final Map<Rule.Key, Value> ruleSources = new HashMap<>();
-    private final Map<String, Value> groupSources = new HashMap<>();
+    private final Map<Rule.Key, Located> ruleSources = new HashMap<>();
+    private final Map<String, Located> groupSources = new HashMap<>();
     private final Map<Boolean, StoreTable> storeTables = new HashMap<>();
 
     PlacementChanges(
@@ -98,7 +98,7 @@ final class PlacementChanges {
     }
 
     void plan() {
-        Value replicas =
+        Located replicas =
                 settings.sourceOfChange(
                         Setting.MAX_REPLICAS, Setting.LOCATION_LABELS, Setting.ISOLATION_LEVEL);
         if (!settings.willBeOn(Setting.ENABLE_PLACEMENT_RULES)) {
@@ -146,12 +146,12 @@ final class PlacementChanges {
         return rules.get(RuleSet.DEFAULT_RULE.groupId(), RuleSet.DEFAULT_RULE.id());
     }
 
-    private void readGroup(Value entry) {
-        Map<String, Value> fields =
+    private void readGroup(Located entry) {
+        Map<String, Located> fields =
                 file.fields(entry, "a rule group", List.of("group_id", INDEX, OVERRIDE, "rules"));
         Object name = file.typed(fields.get("group_id"), "group_id", ValueType.TEXT);
         String id = Objects.toString(name, "");
-        Value first = groupSources.put(id, entry);
+        Located first = groupSources.put(id, entry);
         if (id.isEmpty()) {
             file.mistake(entry, "the rule group has no group_id", SettingsFile.FORMAT_HINT);
         } else if (first != null) {
@@ -184,7 +184,7 @@ final class PlacementChanges {
         }
     }
 
-    private void readRule(String group, Value entry) {
+    private void readRule(String group, Located entry) {
         Map<String, Object> fields;
         try {
             fields = new RuleFile(file.source()).ruleOfBundle(entry);
@@ -201,7 +201,7 @@ final class PlacementChanges {
             fields.putIfAbsent("location_labels", model.locationLabels());
             fields.putIfAbsent("isolation_level", model.isolationLevel());
         }
-        Value first = ruleSources.put(key, entry);
+        Located first = ruleSources.put(key, entry);
         if (first != null) {
             String message = name(key) + " appears twice, first in line " + first.line();
             file.mistake(entry, message, "give each its own id, or remove one");
@@ -289,7 +289,7 @@ final class PlacementChanges {
     }
 
     /** Plans how the default rule passes through a change of the replication settings. */
-    private void planReplication(Rule before, Rule after, Value source) {
+    private void planReplication(Rule before, Rule after, Located source) {
         Rule reset = before == null ? null : following(before, replication(live::value));
         boolean edited = !Objects.equals(before, reset);
         if (before == null

@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.JsonFile;
-import org.pdtoolkit.ctl.cli.JsonFile.Value;
 import org.pdtoolkit.ctl.cli.YamlFile;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.units.Located;
 
 /**
  * Reads a file of placement rules or rule bundles. PD ignores unknown fields, so a misspelled field
@@ -117,10 +117,10 @@ final class RuleFile {
      */
     List<Map<String, Object>> rules(Consumer<String> warn) {
         refuseOtherShape(RULE, true);
-        Value root = file.root();
+        Located root = file.root();
         List<Map<String, Object>> rules = new ArrayList<>();
         Set<Object> added = new HashSet<>();
-        for (Value entry :
+        for (Located entry :
                 root.content() instanceof Map ? List.of(root) : items(root, Type.RULES.expected)) {
             Map<String, Object> rule = object(entry, RULE);
             require(entry, rule, "group_id", "the rule");
@@ -143,7 +143,7 @@ final class RuleFile {
         return rules;
     }
 
-    private String action(Value entry, Map<String, Object> rule) {
+    private String action(Located entry, Map<String, Object> rule) {
         String name = "rule " + rule.get("group_id") + "/" + rule.get("id");
         String hint = "set \"count\" to the number of replicas, or to 0 to delete the rule";
         String given = Json.text(rule, "action");
@@ -175,7 +175,7 @@ final class RuleFile {
         refuseOtherShape(BUNDLE, true);
         List<Map<String, Object>> bundles = new ArrayList<>();
         Set<Object> groups = new HashSet<>();
-        for (Value entry : items(file.root(), "a list of rule bundles")) {
+        for (Located entry : items(file.root(), "a list of rule bundles")) {
             Map<String, Object> bundle = bundle(entry);
             requireNew(entry, groups, "group " + bundle.get("group_id"));
             bundles.add(bundle);
@@ -183,16 +183,16 @@ final class RuleFile {
         return bundles;
     }
 
-    private Map<String, Object> bundle(Value entry) {
+    private Map<String, Object> bundle(Located entry) {
         Map<String, Object> bundle = object(entry, BUNDLE);
         require(entry, bundle, "group_id", "the rule bundle");
         return bundle;
     }
 
-    private List<Object> rulesOfBundle(Value list) {
+    private List<Object> rulesOfBundle(Located list) {
         List<Object> rules = new ArrayList<>();
         Set<Object> ids = new HashSet<>();
-        for (Value entry : items(list, Type.RULES.expected)) {
+        for (Located entry : items(list, Type.RULES.expected)) {
             Map<String, Object> rule = ruleOfBundle(entry);
             requireNew(entry, ids, "rule " + rule.get("id"));
             rules.add(rule);
@@ -201,7 +201,7 @@ final class RuleFile {
     }
 
     /** Reads one rule of a bundle. */
-    Map<String, Object> ruleOfBundle(Value entry) {
+    Map<String, Object> ruleOfBundle(Located entry) {
         Map<String, Object> rule = object(entry, RULE);
         require(entry, rule, "id", "the rule");
         if (rule.containsKey("delete_by_id_prefix") || "del".equals(rule.get("action"))) {
@@ -217,9 +217,9 @@ final class RuleFile {
     /** Rejects a file that another command takes, and names that command. */
     private void refuseOtherShape(Shape wanted, boolean listWanted) {
         boolean list = file.root().content() instanceof List<?>;
-        Value first =
+        Located first =
                 file.root().content() instanceof List<?> all && !all.isEmpty()
-                        ? (Value) all.get(0)
+                        ? (Located) all.get(0)
                         : file.root();
         if (!(first.content() instanceof Map<?, ?> fields)) {
             return;
@@ -249,14 +249,14 @@ final class RuleFile {
                 "'" + COMMAND + command + " --in FILE' takes such a file");
     }
 
-    private Map<String, Object> object(Value value, Shape shape) {
+    private Map<String, Object> object(Located value, Shape shape) {
         if (!(value.content() instanceof Map<?, ?> given)) {
             throw mismatch(value, "", shape.name());
         }
         Map<String, Object> fields = new LinkedHashMap<>();
         for (Map.Entry<?, ?> entry : given.entrySet()) {
             String name = entry.getKey().toString().toLowerCase(Locale.ROOT);
-            Value field = (Value) entry.getValue();
+            Located field = (Located) entry.getValue();
             Type type = shape.fields().get(name);
             if (type == null) {
                 Set<String> known = new TreeSet<>(shape.fields().keySet());
@@ -275,7 +275,7 @@ final class RuleFile {
         return fields;
     }
 
-    private Object typed(Value value, String name, Type type) {
+    private Object typed(Located value, String name, Type type) {
         Object content = value.content();
         if (untyped && (type == Type.INTEGER || type == Type.BOOLEAN)) {
             content = (type == Type.INTEGER ? ValueType.NUMBER : ValueType.SWITCH).parse(content);
@@ -306,14 +306,14 @@ final class RuleFile {
         };
     }
 
-    private List<Value> items(Value value, String expected) {
+    private List<Located> items(Located value, String expected) {
         if (!(value.content() instanceof List<?> items)) {
             throw mismatch(value, "", expected);
         }
-        return items.stream().map(Value.class::cast).toList();
+        return items.stream().map(Located.class::cast).toList();
     }
 
-    private CtlException mismatch(Value value, String where, String expected) {
+    private CtlException mismatch(Located value, String where, String expected) {
         Object content = value.content();
         String found =
                 content instanceof Map<?, ?>
@@ -325,13 +325,13 @@ final class RuleFile {
                 untyped ? "" : "the matching 'load' command writes a valid file");
     }
 
-    private void require(Value entry, Map<String, Object> fields, String name, String subject) {
+    private void require(Located entry, Map<String, Object> fields, String name, String subject) {
         if (Json.text(fields, name).isEmpty()) {
             throw file.error(entry, subject + " has no " + name, "add the field \"" + name + "\"");
         }
     }
 
-    private void requireNew(Value entry, Set<Object> seen, String name) {
+    private void requireNew(Located entry, Set<Object> seen, String name) {
         if (!seen.add(name)) {
             throw file.error(
                     entry,

@@ -7,13 +7,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
-import org.pdtoolkit.ctl.cli.JsonFile.Value;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
 import org.pdtoolkit.schedule.scheduler.SchedulerRequestException;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.schedule.scheduler.SchedulerValidator;
+import org.pdtoolkit.units.Located;
 
 /** Validates the schedulers in a settings file, and plans which to add, configure and remove. */
 final class SchedulerChanges {
@@ -30,11 +30,11 @@ final class SchedulerChanges {
     }
 
     void plan() {
-        Value section = file.root().get(SettingsFile.SCHEDULERS);
+        Located section = file.root().get(SettingsFile.SCHEDULERS);
         if (section == null) {
             return;
         }
-        Map<String, Value> named = file.fields(section, SettingsFile.SCHEDULERS);
+        Map<String, Located> named = file.fields(section, SettingsFile.SCHEDULERS);
         named.forEach(this::planScheduler);
         for (String name : live.schedulers().running().keySet()) {
             if (!named.containsKey(name) && plan.prunes("scheduler " + name, Map.of())) {
@@ -44,7 +44,7 @@ final class SchedulerChanges {
         live.schedulers().notes().forEach(plan::note);
     }
 
-    private void planScheduler(String name, Value entry) {
+    private void planScheduler(String name, Located entry) {
         if (LiveSchedulers.isTask(name)) {
             file.mistake(
                     entry,
@@ -82,7 +82,7 @@ final class SchedulerChanges {
         }
     }
 
-    private void remove(String name, Value source) {
+    private void remove(String name, Located source) {
         plan.delete(
                 Stage.STOP_SCHEDULERS,
                 PATH + "/" + ApiCommands.segment(name),
@@ -91,7 +91,7 @@ final class SchedulerChanges {
 
     /** Sends every named setting to a new scheduler, whose defaults depend on PD's version. */
     private void configure(
-            String name, Map<String, Value> named, Map<String, Object> current, boolean running) {
+            String name, Map<String, Located> named, Map<String, Object> current, boolean running) {
         Map<String, Object> body = new TreeMap<>();
         List<Change> changes = new ArrayList<>();
         named.forEach((key, source) -> {
@@ -113,7 +113,7 @@ final class SchedulerChanges {
     }
 
     /** Validates a setting with pd-node's code, unless only this version of pd-server has it. */
-    private void check(String name, String key, Object json, Value source) {
+    private void check(String name, String key, Object json, Located source) {
         if (!LiveSchedulers.defaults(name).orElse(Map.of()).containsKey(key)) {
             return;
         }

@@ -12,13 +12,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
-import org.pdtoolkit.ctl.cli.JsonFile.Value;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.schedule.store.StoreInfo;
+import org.pdtoolkit.units.Located;
 
 /**
  * Validates the settings of PD's configuration in a file, and plans their changes. The checks are
@@ -40,7 +40,7 @@ final class SettingChanges {
     private final SettingsFile file;
     private final LiveSettings live;
     private final SettingsPlan plan;
-    private final Map<String, Value> sources = new TreeMap<>();
+    private final Map<String, Located> sources = new TreeMap<>();
     private final Map<String, Object> named = new TreeMap<>();
     private final Set<String> changed = new TreeSet<>();
 
@@ -79,7 +79,7 @@ final class SettingChanges {
     }
 
     /** Returns where the file changes the first of these settings, or null if it changes none. */
-    Value sourceOfChange(Setting... settings) {
+    Located sourceOfChange(Setting... settings) {
         return Stream.of(settings)
                 .filter(this::changes)
                 .map(setting -> sources.get(setting.path()))
@@ -91,9 +91,9 @@ final class SettingChanges {
         return named.containsKey(setting.path());
     }
 
-    private void read(String path, Value value) {
+    private void read(String path, Located value) {
         if (live.settings().containsKey(path)) {
-            Value first = sources.put(path, value);
+            Located first = sources.put(path, value);
             if (first != null) {
                 String where = " appears twice, first in line " + first.line();
                 file.mistake(value, path + where, "remove one");
@@ -109,7 +109,7 @@ final class SettingChanges {
         }
     }
 
-    private Object normalized(String path, Object parsed, Value source) {
+    private Object normalized(String path, Object parsed, Located source) {
         if (path.equals(Setting.REJECT_LEADER_LABELS.path())) {
             return ((List<?>) parsed).stream().distinct().sorted().toList();
         }
@@ -122,7 +122,7 @@ final class SettingChanges {
         }
     }
 
-    private void unknown(String path, Value value) {
+    private void unknown(String path, Located value) {
         if (SettingValues.flatten("", live.config()).stream()
                 .anyMatch(one -> one.path().equals(path))) {
             file.mistake(
@@ -205,7 +205,7 @@ final class SettingChanges {
     }
 
     private void checkTogether() {
-        Value ratios = sourceOfChange(Setting.LOW_SPACE_RATIO, Setting.HIGH_SPACE_RATIO);
+        Located ratios = sourceOfChange(Setting.LOW_SPACE_RATIO, Setting.HIGH_SPACE_RATIO);
         Object low = wanted(Setting.LOW_SPACE_RATIO);
         Object high = wanted(Setting.HIGH_SPACE_RATIO);
         if (ratios != null && Double.parseDouble("" + low) <= Double.parseDouble("" + high)) {
@@ -214,7 +214,7 @@ final class SettingChanges {
                     "low-space-ratio (" + low + ") must be above high-space-ratio (" + high + ")",
                     "");
         }
-        Value labels = sourceOfChange(Setting.ISOLATION_LEVEL, Setting.LOCATION_LABELS);
+        Located labels = sourceOfChange(Setting.ISOLATION_LEVEL, Setting.LOCATION_LABELS);
         Object level = wanted(Setting.ISOLATION_LEVEL);
         if (labels != null
                 && wanted(Setting.LOCATION_LABELS) instanceof List<?> keys
@@ -225,7 +225,7 @@ final class SettingChanges {
                     "isolation-level '" + level + "' is not one of the location-labels " + keys,
                     "add it to location-labels, or set isolation-level to \"\"");
         }
-        Value rules = sourceOfChange(Setting.ENABLE_PLACEMENT_RULES);
+        Located rules = sourceOfChange(Setting.ENABLE_PLACEMENT_RULES);
         if (rules != null
                 && !willBeOn(Setting.ENABLE_PLACEMENT_RULES)
                 && live.stores().values().stream()

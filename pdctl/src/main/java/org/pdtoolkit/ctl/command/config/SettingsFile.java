@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.JsonFile;
-import org.pdtoolkit.ctl.cli.JsonFile.Value;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.render.Console;
 import org.pdtoolkit.ctl.render.SafeText;
+import org.pdtoolkit.units.Located;
 
 /** Gives typed access to a settings file, and collects its mistakes to report them together. */
 final class SettingsFile {
@@ -33,7 +33,7 @@ final class SettingsFile {
     private record Mistake(int line, CtlException error) {}
 
     private final JsonFile source;
-    private final Map<String, Value> root;
+    private final Map<String, Located> root;
     private final List<Mistake> mistakes = new ArrayList<>();
 
     SettingsFile(JsonFile source) {
@@ -49,24 +49,24 @@ final class SettingsFile {
         return source;
     }
 
-    Map<String, Value> root() {
+    Map<String, Located> root() {
         return root;
     }
 
     /** Returns the fields of a mapping. An empty value has none, and anything else is a mistake. */
-    Map<String, Value> fields(Value value, String subject) {
-        Map<String, Value> fields = new LinkedHashMap<>();
+    Map<String, Located> fields(Located value, String subject) {
+        Map<String, Located> fields = new LinkedHashMap<>();
         if (value != null && value.content() instanceof Map<?, ?> map) {
-            map.forEach((name, field) -> fields.put((String) name, (Value) field));
+            map.forEach((name, field) -> fields.put((String) name, (Located) field));
         } else if (value != null && value.content() != null) {
             mismatch(value, subject, "lines of the form 'name: value'", FORMAT_HINT);
         }
         return fields;
     }
 
-    /** Like {@link #fields(Value, String)}, but reports and omits unknown fields. */
-    Map<String, Value> fields(Value value, String subject, Collection<String> known) {
-        Map<String, Value> fields = fields(value, subject);
+    /** Like {@link #fields(Located, String)}, but reports and omits unknown fields. */
+    Map<String, Located> fields(Located value, String subject, Collection<String> known) {
+        Map<String, Located> fields = fields(value, subject);
         fields.forEach((name, field) -> {
             if (!known.contains(name)) {
                 String meant = ClosestMatch.to(name, known);
@@ -84,9 +84,9 @@ final class SettingsFile {
     }
 
     /** Returns the items of a list. An empty value has none, and anything else is a mistake. */
-    List<Value> items(Value value, String subject) {
+    List<Located> items(Located value, String subject) {
         if (value != null && value.content() instanceof List<?> items) {
-            return items.stream().map(Value.class::cast).toList();
+            return items.stream().map(Located.class::cast).toList();
         } else if (value != null && value.content() != null) {
             mismatch(value, subject, "a list whose items start with '- '", FORMAT_HINT);
         }
@@ -94,7 +94,7 @@ final class SettingsFile {
     }
 
     /** Returns a canonical value, or null if it is absent or a mistake. */
-    Object typed(Value value, String name, ValueType type) {
+    Object typed(Located value, String name, ValueType type) {
         Object parsed = value == null ? null : type.parse(value.content());
         if (value != null && parsed == null) {
             mismatch(value, name, type.expected(), "");
@@ -102,7 +102,7 @@ final class SettingsFile {
         return parsed;
     }
 
-    private void mismatch(Value value, String subject, String expected, String hint) {
+    private void mismatch(Located value, String subject, String expected, String hint) {
         Object content = value.content();
         String found = content instanceof List<?> ? "unexpected list" : "unexpected mapping";
         if (content instanceof String text) {
@@ -115,12 +115,12 @@ final class SettingsFile {
         mistake(value, problem + " for " + subject + ": expected " + expected, hint);
     }
 
-    void mistake(Value at, String message, String hint) {
+    void mistake(Located at, String message, String hint) {
         mistake(at, source.error(at, message, hint));
     }
 
     /** Records an error that already names the file and the line. */
-    void mistake(Value at, CtlException error) {
+    void mistake(Located at, CtlException error) {
         mistakes.add(new Mistake(at.line(), error));
     }
 

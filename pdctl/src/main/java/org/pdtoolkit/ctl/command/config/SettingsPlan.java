@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.ctl.cli.JsonFile.Value;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.preview.Effect;
+import org.pdtoolkit.units.Located;
 
 /** The differences between a settings file and the cluster, and the requests that remove them. */
 final class SettingsPlan {
@@ -39,8 +39,8 @@ final class SettingsPlan {
     }
 
     /** A difference, with the value in the file that asks for it. */
-    record Change(Effect effect, Value source) {
-        Change(String name, Object before, Object after, Value source) {
+    record Change(Effect effect, Located source) {
+        Change(String name, Object before, Object after, Located source) {
             this(new Effect(name, before, after), source);
         }
     }
@@ -73,11 +73,11 @@ final class SettingsPlan {
     SettingsPlan(SettingsFile file, LiveSettings live, boolean prune, boolean otherCluster) {
         this.file = file;
         this.prune = prune;
-        Map<String, Value> root = file.root();
+        Map<String, Located> root = file.root();
         complete =
                 Boolean.TRUE.equals(
                         file.typed(root.get(SettingsFile.COMPLETE), "complete", ValueType.SWITCH));
-        Value origin = root.get(SettingsFile.CLUSTER_ID);
+        Located origin = root.get(SettingsFile.CLUSTER_ID);
         Object id = file.typed(origin, SettingsFile.CLUSTER_ID, ValueType.TEXT);
         if (id != null && !id.equals(live.clusterId()) && !otherCluster) {
             throw refusal(
@@ -143,11 +143,11 @@ final class SettingsPlan {
     }
 
     /** Records why a correct file cannot be applied to the cluster in its present state. */
-    void obstacle(Value at, String message, String hint) {
+    void obstacle(Located at, String message, String hint) {
         obstacles.add(refusal(at, message, hint));
     }
 
-    private CtlException refusal(Value at, String message, String hint) {
+    private CtlException refusal(Located at, String message, String hint) {
         String placed = file.source().error(at, message, hint).getMessage();
         return new CtlException(ExitCode.REFUSED, placed, hint);
     }

@@ -8,13 +8,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.pdtoolkit.ctl.cli.JsonFile.Value;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.config.LiveSettings.Store;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.schedule.option.Setting;
+import org.pdtoolkit.units.Located;
 
 /** Validates the stores in a settings file, and plans the changes of labels, limits and weights. */
 final class StoreChanges {
@@ -56,7 +56,7 @@ final class StoreChanges {
         this.plan = plan;
         this.settings = settings;
         this.byAddress = byAddress;
-        Value section = file.root().get(SettingsFile.STORES);
+        Located section = file.root().get(SettingsFile.STORES);
         file.fields(section, SettingsFile.STORES).forEach(this::planStore);
         if (section != null && plan.complete()) {
             List<String> others =
@@ -65,7 +65,7 @@ final class StoreChanges {
                 plan.note("stores that are not in the file: " + String.join(", ", others));
             }
         }
-        Value strict =
+        Located strict =
                 settings.sourceOfChange(Setting.STRICTLY_MATCH_LABEL, Setting.LOCATION_LABELS);
         if (strict != null && settings.willBeOn(Setting.STRICTLY_MATCH_LABEL)) {
             live.stores().values().forEach(store -> checkStrictly(store, strict));
@@ -96,8 +96,8 @@ final class StoreChanges {
                 && settings.willBeOn(Setting.STRICTLY_MATCH_LABEL);
     }
 
-    private void planStore(String name, Value entry) {
-        Map<String, Value> fields = file.fields(entry, "store " + name, KEYS);
+    private void planStore(String name, Located entry) {
+        Map<String, Located> fields = file.fields(entry, "store " + name, KEYS);
         Store store = find(name, entry, fields.get(ADDRESS));
         if (store == null) {
             return;
@@ -131,7 +131,7 @@ final class StoreChanges {
     }
 
     /** Finds a store by its id or address. The ids of another cluster mean nothing here. */
-    private Store find(String name, Value entry, Value addressField) {
+    private Store find(String name, Located entry, Located addressField) {
         boolean id = name.matches("\\d+");
         Object given = file.typed(addressField, ADDRESS, ValueType.TEXT);
         Object address = given == null && !id ? name : given;
@@ -168,8 +168,8 @@ final class StoreChanges {
         return found;
     }
 
-    private void planLabels(Store store, Value section) {
-        Map<String, Value> named = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private void planLabels(Store store, Located section) {
+        Map<String, Located> named = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         named.putAll(file.fields(section, "the labels of store " + store.id()));
         Map<String, String> edited = new TreeMap<>();
         named.forEach((key, source) -> {
@@ -215,7 +215,7 @@ final class StoreChanges {
         return "store " + store.id() + " label " + key;
     }
 
-    private void checkLabel(String key, String value, Value source) {
+    private void checkLabel(String key, String value, Located source) {
         if (StoreStatus.RESERVED_LABELS.contains(SettingValues.name(key))) {
             file.mistake(source, "only the store itself sets the label " + key, "remove the line");
         } else if (!key.matches(LABEL_KEY) || !value.matches(LABEL_VALUE)) {
@@ -227,7 +227,7 @@ final class StoreChanges {
     }
 
     /** Requires the labels without which PD would reject the store, also when it restarts. */
-    private void checkStrictly(Store store, Value source) {
+    private void checkStrictly(Store store, Located source) {
         Set<String> keys = new TreeSet<>(labels(store, true).keySet());
         keys.removeAll(StoreStatus.RESERVED_LABELS);
         List<?> expected = (List<?>) settings.wanted(Setting.LOCATION_LABELS);
@@ -240,7 +240,7 @@ final class StoreChanges {
         }
     }
 
-    private void planLimit(Store store, String key, Map<String, Value> fields) {
+    private void planLimit(Store store, String key, Map<String, Located> fields) {
         Change change = number(store, key, fields);
         if (change == null) {
             return;
@@ -264,8 +264,8 @@ final class StoreChanges {
     }
 
     /** Returns the change of a limit or weight, or null if there is none. */
-    private Change number(Store store, String key, Map<String, Value> fields) {
-        Value source = fields.get(key);
+    private Change number(Store store, String key, Map<String, Located> fields) {
+        Located source = fields.get(key);
         Object current = store.numbers().get(key);
         if (!(file.typed(source, key, ValueType.NUMBER) instanceof Json.Num value)
                 || value.equals(current)) {

@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.pdtoolkit.ctl.cli.JsonFile.Value;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.units.ByteSize;
 import org.pdtoolkit.units.GoDuration;
+import org.pdtoolkit.units.Located;
 
 /**
  * The type of a value in a settings file. Converts every spelling of a value, from the file or from
@@ -135,7 +135,8 @@ enum ValueType {
         }
         List<String> words = new ArrayList<>();
         for (Object item : (List<?>) given) {
-            if (!((item instanceof Value value ? value.content() : item) instanceof String word)) {
+            if (!((item instanceof Located value ? value.content() : item)
+                    instanceof String word)) {
                 return null;
             }
             words.add(word);
