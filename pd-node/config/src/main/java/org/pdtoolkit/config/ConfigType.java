@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.apache.commons.configuration2.convert.PropertyConverter;
+import org.apache.commons.configuration2.ex.ConversionException;
 import org.pdtoolkit.net.tls.CipherSuites;
 import org.pdtoolkit.units.ByteSize;
 import org.pdtoolkit.units.GoDuration;
@@ -51,9 +53,6 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
 
     /** The supported TLS versions, oldest first. */
     static final List<String> TLS_VERSIONS = List.of("TLS1.2", "TLS1.3");
-
-    private static final List<String> TRUE_WORDS = List.of("true", "1", "t", "on", "yes");
-    private static final List<String> FALSE_WORDS = List.of("false", "0", "f", "off", "no");
 
     static ConfigType<String> text(String placeholder) {
         return new ConfigType<>(placeholder, "", text -> text);
@@ -224,20 +223,13 @@ record ConfigType<T>(String placeholder, String bounds, Parser<T> parser) {
                 "true|false",
                 "",
                 text -> {
-                    String word = text.toLowerCase(Locale.ROOT);
-                    if (TRUE_WORDS.contains(word)) {
-                        return Boolean.TRUE;
+                    try {
+                        return PropertyConverter.toBoolean(text);
+                    } catch (ConversionException e) {
+                        throw new ConfigValueException(
+                                "expected true or false, got \"" + text + "\"");
                     }
-                    if (FALSE_WORDS.contains(word)) {
-                        return Boolean.FALSE;
-                    }
-                    throw new ConfigValueException("expected true or false, got \"" + text + "\"");
                 });
-    }
-
-    /** Returns whether the string means true. Accepts null. */
-    static boolean isTrue(String text) {
-        return text != null && TRUE_WORDS.contains(text.strip().toLowerCase(Locale.ROOT));
     }
 
     static ConfigType<String> choice(String... words) {

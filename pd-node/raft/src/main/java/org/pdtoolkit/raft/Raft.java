@@ -469,10 +469,6 @@ final class Raft {
         return !events.isEmpty();
     }
 
-    List<RaftEvent> events() {
-        return events;
-    }
-
     List<RaftEvent> takeEvents() {
         List<RaftEvent> taken = events;
         events = new ArrayList<>();

@@ -36,10 +36,6 @@ public final class Invocation {
     private int changesBefore;
     private Supplier<List<Effect>> prediction = List::of;
 
-    public Invocation(Session session, Settings settings, ParsedCommand line) {
-        this(session, settings, line, null);
-    }
-
     /** Creates an invocation that prints the given columns of its list, unless they are null. */
     public Invocation(Session session, Settings settings, ParsedCommand line, Columns columns) {
         this.session = session;

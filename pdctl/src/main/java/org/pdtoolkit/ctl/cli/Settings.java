@@ -59,8 +59,4 @@ public record Settings(
     public List<Endpoint> endpoints() {
         return connection.endpoints();
     }
-
-    Duration timeout() {
-        return connection.timeout();
-    }
 }

@@ -103,10 +103,6 @@ final class Frame {
         return in.duplicate().limit(at + length).position(at);
     }
 
-    static int padded(int length) {
-        return (length + 7) & -8;
-    }
-
     /** Reads {@code length} bytes from a frame body, validating the length before allocating. */
     static Bytes getBytes(ByteBuffer in, int length) {
         if (length < 0 || length > in.remaining()) {

@@ -130,10 +130,6 @@ final class OrderedMap {
         }
     }
 
-    int size() {
-        return size;
-    }
-
     /** Returns the value of the key, or {@code null} if it is absent. */
     Bytes get(Bytes key) {
         return get(root, key);

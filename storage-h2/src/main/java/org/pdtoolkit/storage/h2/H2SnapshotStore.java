@@ -186,11 +186,6 @@ final class H2SnapshotStore implements SnapshotStore {
         store.close();
     }
 
-    /** Closes the files without writing. */
-    void abandon() {
-        store.closeFile();
-    }
-
     private final class PartWriter extends Writer {
         private final long index;
         private final long term;

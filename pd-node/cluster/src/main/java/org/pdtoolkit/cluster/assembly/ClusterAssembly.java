@@ -120,10 +120,6 @@ public final class ClusterAssembly {
         return cluster;
     }
 
-    public History history() {
-        return history;
-    }
-
     public StoreDirectory stores() {
         return stores;
     }

@@ -149,14 +149,6 @@ public record ValueRange(
         return GoDuration.parseNanos((String) duration);
     }
 
-    /**
-     * Returns a range that allows only the given strings. An invalid stored value is read as the
-     * first of them.
-     */
-    static ValueRange words(String... allowed) {
-        return words(List.of(allowed));
-    }
-
     static ValueRange words(List<String> words) {
         return new ValueRange(
                 "one of " + String.join(", ", words),

@@ -100,11 +100,6 @@ public final class LeaseTable {
         originNanos += nanos;
     }
 
-    /** Returns whether this member tracks lease expiry, which it does only as leader. */
-    public synchronized boolean leading() {
-        return leading;
-    }
-
     /**
      * Resets a lease to its full TTL. Only works on the leader.
      *

@@ -127,15 +127,6 @@ public final class ClusterMetrics {
     private volatile long nextSurvey;
     private volatile boolean surveying;
 
-    /** Registers the metrics in the form of PD's master. */
-    public ClusterMetrics(
-            MetricRegistry metrics,
-            PdScheduling cluster,
-            Background background,
-            LongSupplier nanos) {
-        this(metrics, cluster, background, nanos, PdRelease.MASTER::toString);
-    }
-
     /**
      * Registers the metrics.
      *

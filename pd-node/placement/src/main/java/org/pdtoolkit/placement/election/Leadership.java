@@ -49,14 +49,6 @@ public final class Leadership {
         return leaseSeconds * NANOS_PER_SECOND;
     }
 
-    /**
-     * Grants a lease and creates the key with it, if the key does not exist. The lease is revoked
-     * if the campaign fails or {@code wanted} is false after the grant, so no key is left behind.
-     */
-    public void campaign(long raftTerm, BooleanSupplier wanted, Consumer<Outcome> then) {
-        campaign(raftTerm, List.of(), wanted, then);
-    }
-
     /** Campaigns with additional conditions, which the transaction that creates the key checks. */
     public void campaign(
             long raftTerm,

@@ -85,9 +85,4 @@ public record AddLearner(Peer peer, long sender, boolean light) implements Step 
     public String text() {
         return "add " + JointChange.name(peer, "learner") + JointChange.onStore(peer);
     }
-
-    @Override
-    public String metricName() {
-        return "AddLearner";
-    }
 }

@@ -96,9 +96,4 @@ public record EnterJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
     public String text() {
         return "use joint consensus" + JointChange.text(promoted, demoted);
     }
-
-    @Override
-    public String metricName() {
-        return "ChangePeerV2Enter";
-    }
 }

@@ -74,9 +74,4 @@ public record LeaveJoint(List<Peer> promoted, List<Peer> demoted) implements Ste
     public String text() {
         return "leave joint state" + JointChange.text(promoted, demoted);
     }
-
-    @Override
-    public String metricName() {
-        return "ChangePeerV2Leave";
-    }
 }

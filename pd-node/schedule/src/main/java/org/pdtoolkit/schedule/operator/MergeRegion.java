@@ -67,9 +67,4 @@ public record MergeRegion(Region source, Region target, boolean passive) impleme
                 + " into region "
                 + Long.toUnsignedString(target.id());
     }
-
-    @Override
-    public String metricName() {
-        return "MergeRegion";
-    }
 }

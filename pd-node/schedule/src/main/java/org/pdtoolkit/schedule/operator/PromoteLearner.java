@@ -57,9 +57,4 @@ public record PromoteLearner(Peer peer) implements Step {
     public String text() {
         return JointChange.promotion(peer);
     }
-
-    @Override
-    public String metricName() {
-        return "PromoteLearner";
-    }
 }

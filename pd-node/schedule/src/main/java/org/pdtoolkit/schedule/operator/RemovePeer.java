@@ -90,9 +90,4 @@ public record RemovePeer(Peer peer, boolean light, boolean fromDownStore) implem
     public String text() {
         return "remove peer on store " + Long.toUnsignedString(peer.storeId());
     }
-
-    @Override
-    public String metricName() {
-        return "RemovePeer";
-    }
 }

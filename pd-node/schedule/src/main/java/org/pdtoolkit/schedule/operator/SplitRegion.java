@@ -51,9 +51,4 @@ public record SplitRegion(KeySpan span, Command.SplitPolicy policy, List<Bytes> 
     public String text() {
         return "split region with policy " + policy.text();
     }
-
-    @Override
-    public String metricName() {
-        return "SplitRegion";
-    }
 }

@@ -55,9 +55,6 @@ public sealed interface Step
     /** Returns the step's description in PD's format. */
     String text();
 
-    /** Returns the step's label value in PD's metrics. */
-    String metricName();
-
     /** Returns the timeout for steps that copy data: 6 s per MiB, at least 10 minutes. */
     static long slowTimeoutMillis(long sizeMib) {
         return 1_000 * Math.max(600, 6 * sizeMib);

@@ -101,12 +101,4 @@ public record SwitchWitnesses(List<Peer> peers, long sender, boolean batch) impl
                 + JointChange.onStore(peer)
                 + (peer.witness() ? " to witness" : " to non-witness");
     }
-
-    @Override
-    public String metricName() {
-        if (batch) {
-            return "BatchSwitchWitness";
-        }
-        return peers.get(0).witness() ? "BecomeWitness" : "BecomeNonWitness";
-    }
 }

@@ -103,9 +103,4 @@ public record TransferLeader(long from, long to, List<Long> any) implements Step
                 + " to store "
                 + Long.toUnsignedString(to);
     }
-
-    @Override
-    public String metricName() {
-        return "TransferLeader";
-    }
 }

@@ -188,11 +188,6 @@ public final class StoreSimulator implements AutoCloseable {
         thread.execute(() -> cluster.splitRegionAt(position));
     }
 
-    /** Adds 8 MiB/s of writes at a position from 0 to 1, instead of at the previous position. */
-    public void moveHotSpot(double position) {
-        thread.execute(() -> hotSpots.moveWrites(position));
-    }
-
     /** Makes the stores ignore PD's commands, or obey them again. Heartbeats continue. */
     public void ignoreCommands(boolean ignore) {
         thread.execute(() -> cluster.ignoreCommands(ignore));

@@ -135,12 +135,6 @@ public record MemberIdentity(
         return identity == null ? Members.read(client).clusterId() : parse(identity).clusterId();
     }
 
-    /** Reads the identity of the member at the client's address. pd-server and etcd have none. */
-    public static Optional<MemberIdentity> read(PdClient client) {
-        return Optional.ofNullable(client.jsonIfServed("get the identity", PATH))
-                .map(MemberIdentity::parse);
-    }
-
     /** Like {@link #read}, but needs no leader, and fails for a server without an identity. */
     public static MemberIdentity readLocal(PdClient client) {
         return parse(Json.parse(client.getLocal("get the identity", PATH).body()));

@@ -18,17 +18,6 @@ import org.pdtoolkit.ctl.client.Reason;
  * @param failure why the read failed, or {@code null}
  */
 public record MemberRead<T>(String member, T value, CtlException failure) {
-    /**
-     * Reads from all members in parallel, also from those that the connection does not list. Needs
-     * no quorum. A member that has never started is left out.
-     *
-     * @param read sends its requests with {@link Request#local}; gets a client for one member
-     * @throws CtlException if no member responds, or if all that respond deny the permission
-     */
-    public static <T> List<MemberRead<T>> all(Connection connection, Function<PdClient, T> read) {
-        return all(connection, MemberStates.read(connection), read);
-    }
-
     /** Like {@link #all(Connection, Function)}, for members that are already known. */
     public static <T> List<MemberRead<T>> all(
             Connection connection, MemberStates states, Function<PdClient, T> read) {

@@ -57,10 +57,6 @@ public record StoreLiveness(
         TOMBSTONE
     }
 
-    public StoreLiveness(Map<Long, State> states, Map<Long, StoreStatus> stores) {
-        this(states, stores, UnregisteredStores.of(null), List.of());
-    }
-
     /**
      * Reads the stores.
      *

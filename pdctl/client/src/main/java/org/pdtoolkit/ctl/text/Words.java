@@ -2,14 +2,11 @@ package org.pdtoolkit.ctl.text;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
 import org.pdtoolkit.units.GoDuration;
 
 /** Formats counts and lists for messages. */
 public final class Words {
-    private static final int IDS_MAX = 10;
-
     private Words() {}
 
     /** Returns a count with its noun, such as {@code 1 region} or {@code 2 regions}. */
@@ -31,16 +28,6 @@ public final class Words {
     public static String first(List<String> items, int limit) {
         return String.join(", ", items.subList(0, Math.min(limit, items.size())))
                 + (items.size() > limit ? " and " + (items.size() - limit) + " more" : "");
-    }
-
-    /** Lists the first ten ids, and counts the others. */
-    public static String ids(Collection<Long> ids) {
-        String shown =
-                ids.stream()
-                        .limit(IDS_MAX)
-                        .map(Long::toUnsignedString)
-                        .collect(Collectors.joining(", "));
-        return ids.size() > IDS_MAX ? shown + " and " + (ids.size() - IDS_MAX) + " more" : shown;
     }
 
     /** Returns a duration in whole seconds, such as {@code 1m30s}. */
