@@ -1,7 +1,6 @@
 package org.pdtoolkit.ctl;
 
 import java.io.BufferedOutputStream;
-import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -9,7 +8,6 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.pdtoolkit.ctl.render.Console;
@@ -45,7 +43,7 @@ final class ProcessStreams {
                         new BufferedOutputStream(new FileOutputStream(FileDescriptor.err), 1024),
                         System.getenv(),
                         tty);
-        console.setSizeProbe(() -> queryTerminalSize(console));
+
         console.setOwnsProcess();
         return console;
     }
@@ -108,34 +106,8 @@ final class ProcessStreams {
     }
 
     /**
-     * Updates the terminal size by running {@code stty}. Only long-running screens call this, so
-     * the cost of a subprocess is acceptable.
-     */
-    private static void queryTerminalSize(Console console) {
-        if (!console.tty().out()) {
-            return;
-        }
-        try {
-            Process stty =
-                    new ProcessBuilder("stty", "size")
-                            .redirectInput(new File("/dev/tty"))
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-            String[] size =
-                    new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
-                            .strip()
-                            .split(" ");
-            if (size.length == 2 && !size[0].equals("0")) {
-                console.resize(Integer.parseInt(size[1]), Integer.parseInt(size[0]));
-            }
-        } catch (IOException | NumberFormatException e) {
-            // The size could not be read, so keep the terminal size that was set at startup.
-        }
-    }
-
-    /**
      * Returns a terminal dimension from a system property or environment variable, or 0 if unset.
-     * Querying the terminal would need a subprocess.
+     * Querying the terminal would load JLine.
      */
     private static int size(String property, String variable) {
         String text = System.getProperty(property, System.getenv(variable));

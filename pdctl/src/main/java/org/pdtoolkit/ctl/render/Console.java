@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl.render;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jline.terminal.Size;
+import org.jline.terminal.Terminal;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 
@@ -49,7 +52,7 @@ public final class Console {
     private OutputStream err;
     private final Map<String, String> env;
     private volatile Tty tty;
-    private Runnable measuring = () -> {};
+    private Terminal terminal;
     private boolean capturing;
     private volatile boolean redirected;
     private boolean ownsProcess;
@@ -90,14 +93,32 @@ public final class Console {
         }
     }
 
-    /** Sets the action that {@link #refreshSize} runs to query the terminal size. */
-    public void setSizeProbe(Runnable action) {
-        measuring = action;
+    /** Sets the terminal that the shell or a {@link FullScreen} has open, or {@code null}. */
+    public void setTerminal(Terminal open) {
+        terminal = open;
+    }
+
+    Terminal terminal() {
+        return terminal;
+    }
+
+    /** Returns whether keys come from this process's terminal. */
+    boolean hasKeyboard() {
+        return ownsProcess && tty.in();
     }
 
     /** Refreshes the terminal size. Long-running commands call this before each redraw. */
     public void refreshSize() {
-        measuring.run();
+        try {
+            if (terminal != null) {
+                Size size = terminal.getSize();
+                resize(size.getColumns(), size.getRows());
+            } else if (ownsProcess && tty.out()) {
+                ControllingTerminal.measure(this);
+            }
+        } catch (IOException | IOError | IllegalStateException e) {
+            // There is no terminal, or a signal has closed it. Keep the last size.
+        }
     }
 
     /** Returns the screen area available for output. */
@@ -134,16 +155,16 @@ public final class Console {
     /** Runs an action with standard output going to a stream that is not a terminal. */
     public <T> T redirected(OutputStream target, Supplier<T> action) {
         OutputStream shownOut = out;
-        Tty terminal = tty;
+        Tty shown = tty;
         out = target;
         redirected = true;
         // A pipe or a file has no width, so tables are not wrapped.
-        tty = new Tty(terminal.in(), false, terminal.err(), 0, 0, terminal.unicode());
+        tty = new Tty(shown.in(), false, shown.err(), 0, 0, shown.unicode());
         try {
             return action.get();
         } finally {
             out = shownOut;
-            tty = terminal;
+            tty = shown;
             redirected = false;
         }
     }

@@ -2,16 +2,51 @@ package org.pdtoolkit.ctl.render;
 
 import java.io.ByteArrayOutputStream;
 import java.io.File;
+import java.io.IOError;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import org.apache.commons.io.IOUtils;
+import org.jline.terminal.Size;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.impl.exec.ExecTerminalProvider;
 import org.pdtoolkit.ctl.client.ProcessExit;
 
-/** Prompts on the process's controlling terminal, even if the standard streams are redirected. */
+/** Uses the process's controlling terminal, even if the standard streams are redirected. */
 public final class ControllingTerminal {
     private static final File DEVICE = new File("/dev/tty");
 
+    private static Terminal measured;
+
     private ControllingTerminal() {}
+
+    /** Opens the device. Only JLine's provider "exec" can do that. */
+    private static Terminal open() throws IOException {
+        Charset utf8 = StandardCharsets.UTF_8;
+        return new ExecTerminalProvider()
+                .sysTerminal(
+                        "pdctl",
+                        "ansi",
+                        false,
+                        utf8,
+                        utf8,
+                        utf8,
+                        false,
+                        Terminal.SignalHandler.SIG_DFL,
+                        false);
+    }
+
+    /** Gives the console the terminal's size, unless that is unknown. */
+    static void measure(Console console) throws IOException {
+        if (measured == null) {
+            measured = open();
+        }
+        Size size = measured.getSize();
+        if (size.getRows() > 0) {
+            console.resize(size.getColumns(), size.getRows());
+        }
+    }
 
     /**
      * Prints the question and reads a line.
@@ -25,30 +60,21 @@ public final class ControllingTerminal {
         }
         try (RandomAccessFile terminal = new RandomAccessFile(DEVICE, "rw")) {
             return echo ? readLine(terminal, question) : readHidden(terminal, question);
-        } catch (IOException e) {
+        } catch (IOException | IOError e) {
             return null;
         }
     }
 
-    private static String readHidden(RandomAccessFile terminal, String question)
-            throws IOException {
-        Runnable restore = () -> setEcho(true);
+    private static String readHidden(RandomAccessFile device, String question) throws IOException {
+        Terminal terminal = open();
+        Runnable restore = () -> IOUtils.closeQuietly(terminal);
         ProcessExit.addCleanUp(restore);
-        try {
-            return setEcho(false) ? readLine(terminal, question) : null;
+        try (terminal) {
+            terminal.echo(false);
+            return readLine(device, question);
         } finally {
-            setEcho(true);
             ProcessExit.removeCleanUp(restore);
-            terminal.write('\n');
-        }
-    }
-
-    private static boolean setEcho(boolean on) {
-        try {
-            ProcessBuilder stty = new ProcessBuilder("stty", on ? "echo" : "-echo");
-            return stty.redirectInput(DEVICE).start().onExit().join().exitValue() == 0;
-        } catch (IOException e) {
-            return false;
+            device.write('\n');
         }
     }
 

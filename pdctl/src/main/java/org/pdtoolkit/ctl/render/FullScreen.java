@@ -1,57 +1,83 @@
 package org.pdtoolkit.ctl.render;
 
+import java.io.IOError;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.EnumSet;
+import org.apache.commons.io.IOUtils;
+import org.jline.reader.EndOfFileException;
+import org.jline.terminal.Attributes;
+import org.jline.terminal.Attributes.ControlChar;
+import org.jline.terminal.Attributes.LocalFlag;
+import org.jline.terminal.Terminal;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ProcessExit;
 
 /**
  * The terminal's alternate screen, with keys that arrive without Enter. Closing it, or a signal
  * that ends the JVM, restores the terminal.
- *
- * <p>The terminal mode is set with {@code stty}. JLine's timed reads would leave a thread blocked
- * on standard input, which takes the first key of whatever reads next.
  */
 public final class FullScreen implements AutoCloseable {
     private static final String ENTER = "\033[?1049h\033[?25l";
     private static final String LEAVE = "\033[?25h\033[?1049l";
 
     private final Console console;
-    private final Keyboard keyboard;
+
     private final Runnable hook = this::restore;
 
-    /** The terminal mode to restore; empty if keys cannot be read. */
-    private final String savedMode;
+    /** The terminal that this screen has opened; {@code null} in the shell, which has its own. */
+    private Terminal opened;
+
+    /** The terminal mode to restore; {@code null} if keys cannot be read. */
+    private Attributes savedMode;
+
+    private Terminal terminal;
+    private Keyboard keyboard;
 
     private boolean drawn;
     private boolean restored;
 
     public FullScreen(Console console) {
         this.console = console;
-        keyboard = new Keyboard(console.in());
-        savedMode = console.tty().in() && console.canRedraw() ? stty("-g") : "";
         ProcessExit.addCleanUp(hook);
-        start();
-    }
-
-    private synchronized void start() {
-        if (hasKeys() && !restored) {
-            // Disable Ctrl-Z, because a stopped JVM cannot restore the terminal.
-            stty("-icanon", "-echo", "min", "1", "time", "0", "susp", "undef");
+        if (console.hasKeyboard() && console.canRedraw()) {
+            readKeys();
         }
     }
 
+    private synchronized void readKeys() {
+        if (restored) {
+            return;
+        }
+        try {
+            if (console.terminal() == null) {
+                opened = SystemTerminal.open(false);
+                console.setTerminal(opened);
+            }
+        } catch (IOException e) {
+            return;
+        }
+        terminal = console.terminal();
+        savedMode = terminal.getAttributes();
+        // Unlike JLine's raw mode, this one keeps Ctrl-C a signal.
+        Attributes mode = new Attributes(savedMode);
+        mode.setLocalFlags(EnumSet.of(LocalFlag.ICANON, LocalFlag.ECHO), false);
+        mode.setControlChar(ControlChar.VMIN, 1);
+        mode.setControlChar(ControlChar.VTIME, 0);
+        // Disable Ctrl-Z, because a stopped JVM cannot restore the terminal.
+        mode.setControlChar(ControlChar.VSUSP, 0);
+        terminal.setAttributes(mode);
+        keyboard = new Keyboard(terminal.reader());
+    }
+
     public boolean hasKeys() {
-        return !savedMode.isEmpty();
+        return keyboard != null;
     }
 
     /** Returns the next key without waiting for one; see {@link Keyboard}. */
     public int key() {
         try {
             return hasKeys() ? keyboard.next() : Keyboard.NONE;
-        } catch (IOException e) {
+        } catch (EndOfFileException | IOError e) {
             // The terminal has hung up. The next draw fails and ends the command.
             return Keyboard.NONE;
         }
@@ -81,8 +107,16 @@ public final class FullScreen implements AutoCloseable {
             return;
         }
         restored = true;
-        if (hasKeys()) {
-            stty(savedMode);
+        try {
+            if (hasKeys()) {
+                terminal.setAttributes(savedMode);
+            }
+        } catch (IllegalStateException | IOError e) {
+            // The terminal has hung up, or JLine's shutdown hook has already restored it.
+        }
+        if (opened != null) {
+            console.setTerminal(null);
+            IOUtils.closeQuietly(opened);
         }
         try {
             if (drawn && console.canRedraw()) {
@@ -90,26 +124,6 @@ public final class FullScreen implements AutoCloseable {
             }
         } catch (CtlException e) {
             // The terminal is gone, so there is nothing to restore.
-        }
-    }
-
-    /** Runs stty on standard input. Returns its output, or an empty string if it fails. */
-    private static String stty(String... arguments) {
-        List<String> command = new ArrayList<>(List.of("stty"));
-        command.addAll(List.of(arguments));
-        try {
-            Process stty =
-                    new ProcessBuilder(command)
-                            .redirectInput(ProcessBuilder.Redirect.INHERIT)
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start();
-            byte[] output = stty.getInputStream().readAllBytes();
-            return stty.waitFor() == 0 ? new String(output, StandardCharsets.US_ASCII).strip() : "";
-        } catch (IOException e) {
-            return "";
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return "";
         }
     }
 }

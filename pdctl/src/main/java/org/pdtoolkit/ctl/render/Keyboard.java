@@ -1,10 +1,8 @@
 package org.pdtoolkit.ctl.render;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import org.jline.keymap.BindingReader;
+import org.jline.keymap.KeyMap;
+import org.jline.utils.NonBlockingReader;
 
 /** Decodes the bytes of a terminal into keys: a Unicode code point, or one of the constants. */
 public final class Keyboard {
@@ -23,70 +21,66 @@ public final class Keyboard {
     public static final int ESCAPE = 0x1b;
     public static final int BACKSPACE = 0x7f;
 
+    /** The binding of a key that stands for its own character. */
+    private static final int CHARACTER = 0;
+
     /** The time within which the rest of a key's bytes must arrive. */
-    private static final long SEQUENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long SEQUENCE_MILLIS = 50;
 
-    private final InputStream in;
+    private final KeyMap<Integer> keys = new KeyMap<>();
+    private final BindingReader reader;
 
-    /** A byte that followed Escape without belonging to an escape sequence. */
-    private int pending = NONE;
+    Keyboard(NonBlockingReader in) {
+        reader = new BindingReader(in);
+        keys.setAmbiguousTimeout(SEQUENCE_MILLIS);
+        keys.setNomatch(CHARACTER);
+        keys.setUnicode(CHARACTER);
+        keys.bind(ENTER, "\r");
+        keys.bind(BACKSPACE, "\b");
+        keys.bind(ESCAPE, "\033");
+        keys.bind(NONE, "\033[", "\033O");
+        // Bind the unused sequences too, whose bytes would otherwise count as keys.
+        for (char last = '@'; last < '~'; last++) {
+            int key =
+                    switch (last) {
+                        case 'A' -> UP;
+                        case 'B' -> DOWN;
+                        case 'C' -> RIGHT;
+                        case 'D' -> LEFT;
+                        case 'H' -> HOME;
+                        case 'F' -> END;
+                        default -> NONE;
+                    };
+            keys.bind(key, "\033[" + last, "\033O" + last);
+            bindModified(key, "\033[1;", last);
+        }
+        for (int number = 1; number <= 34; number++) {
+            int key =
+                    switch (number) {
+                        case 1, 7 -> HOME;
+                        case 4, 8 -> END;
+                        case 5 -> PAGE_UP;
+                        case 6 -> PAGE_DOWN;
+                        default -> NONE;
+                    };
+            keys.bind(key, "\033[" + number + "~");
+            bindModified(NONE, "\033[" + number + ";", '~');
+        }
+    }
 
-    public Keyboard(InputStream in) {
-        this.in = in;
+    /** Binds a key in each combination with Shift, Alt and Ctrl. */
+    private void bindModified(int key, String start, char last) {
+        for (int modifiers = 2; modifiers <= 8; modifiers++) {
+            keys.bind(key, start + modifiers + last);
+        }
     }
 
     /** Returns the next key. Does not wait for a key to be pressed. */
-    public int next() throws IOException {
-        int first = pending != NONE ? pending : available();
-        pending = NONE;
-        return switch (first) {
-            case ESCAPE -> escaped();
-            case '\r' -> ENTER;
-            case '\b' -> BACKSPACE;
-            default -> first < 0x80 ? first : utf8(first);
-        };
-    }
-
-    private int available() throws IOException {
-        return in.available() > 0 ? in.read() : NONE;
-    }
-
-    private int following() throws IOException {
-        if (in.available() == 0) {
-            LockSupport.parkNanos(SEQUENCE_NANOS);
+    int next() {
+        Integer key = reader.peekCharacter(1) < 0 ? null : reader.readBinding(keys);
+        if (key == null) {
+            return NONE;
         }
-        return available();
-    }
-
-    private int escaped() throws IOException {
-        int introducer = following();
-        if (introducer != '[' && introducer != 'O') {
-            pending = introducer;
-            return ESCAPE;
-        }
-        StringBuilder parameters = new StringBuilder();
-        int last = following();
-        for (; last >= ' ' && last < '@'; last = following()) {
-            parameters.append((char) last);
-        }
-        return switch (last == '~' ? parameters.toString() : String.valueOf((char) last)) {
-            case "A" -> UP;
-            case "B" -> DOWN;
-            case "C" -> RIGHT;
-            case "D" -> LEFT;
-            case "H", "1", "7" -> HOME;
-            case "F", "4", "8" -> END;
-            case "5" -> PAGE_UP;
-            case "6" -> PAGE_DOWN;
-            default -> NONE;
-        };
-    }
-
-    private int utf8(int first) throws IOException {
-        byte[] bytes = new byte[first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : first >= 0xc0 ? 2 : 1];
-        for (int i = 0; i < bytes.length; i++) {
-            bytes[i] = (byte) (i == 0 ? first : following());
-        }
-        return new String(bytes, StandardCharsets.UTF_8).codePointAt(0);
+        return key == CHARACTER ? reader.getLastBinding().codePointAt(0) : key;
     }
 }

@@ -1,18 +1,15 @@
 package org.pdtoolkit.ctl.shell;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.jline.nativ.JLineNativeLoader;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.LineReaderImpl;
 import org.jline.terminal.Terminal;
-import org.jline.terminal.TerminalBuilder;
 import org.jline.terminal.impl.DumbTerminal;
 import org.jline.utils.Signals;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -28,6 +25,7 @@ import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.command.NamesCommand;
 import org.pdtoolkit.ctl.model.Members;
 import org.pdtoolkit.ctl.model.Reconnector;
+import org.pdtoolkit.ctl.render.SystemTerminal;
 
 /**
  * The interactive shell. Reads and runs commands until Ctrl-D or {@code exit}. Ctrl-C discards the
@@ -83,12 +81,11 @@ public final class Shell {
 
     /** Runs the shell on the process's terminal. */
     public static ExitCode run(Session session) {
-        // Silence JLine's logging, which is of no use at the prompt.
-        java.util.logging.Logger.getLogger("org.jline").setLevel(java.util.logging.Level.OFF);
+
         ClusterCache cluster = new ClusterCache(session.settings().connection());
         // Fetch the members while the terminal is being set up.
         cluster.prefetch();
-        try (Terminal terminal = terminal()) {
+        try (Terminal terminal = SystemTerminal.open(true)) {
             Shell shell =
                     new Shell(session, terminal, cluster, HistoryFile.prepare(session.console()));
             if (terminal instanceof DumbTerminal) {
@@ -106,28 +103,14 @@ public final class Shell {
         }
     }
 
-    private static Terminal terminal() throws IOException {
-        // Stop JLine from asking the terminal whether it supports grapheme clusters. A remote
-        // terminal may reply after the user has started typing, and the reply would appear in the
-        // input line.
-        Terminal terminal =
-                TerminalBuilder.builder().system(true).dumb(true).graphemeCluster(false).build();
-        // JLine deletes the library that it has unpacked only on a normal exit.
-        if (JLineNativeLoader.getNativeLibrarySourceUrl() != null) {
-            Files.deleteIfExists(Path.of(JLineNativeLoader.getNativeLibraryPath()));
-            Files.deleteIfExists(Path.of(JLineNativeLoader.getNativeLibraryPath() + ".lck"));
-        }
-        return terminal;
-    }
-
     ExitCode loop() {
         session.setInteractive();
         session.setRouter(this::route);
         session.console().setPrompter(this::ask);
-        session.console().setSizeProbe(this::measure);
+        session.console().setTerminal(terminal);
         session.console().setPager(new Pager(session.console())::show);
         terminal.handle(Terminal.Signal.INT, signal -> cancelCommand());
-        terminal.handle(Terminal.Signal.WINCH, signal -> measure());
+        terminal.handle(Terminal.Signal.WINCH, signal -> session.console().refreshSize());
         while (!session.ended()) {
             String text;
             try {
@@ -139,7 +122,7 @@ public final class Shell {
             }
             // Read the terminal size again, because the window may have been resized while the line
             // was typed.
-            measure();
+            session.console().refreshSize();
             run(ShellWords.lines(text));
             followCluster(text.isBlank());
         }
@@ -227,10 +210,6 @@ public final class Shell {
         terminal.writer().println();
         terminal.flush();
         session.cancel();
-    }
-
-    private void measure() {
-        session.console().resize(terminal.getSize().getColumns(), terminal.getSize().getRows());
     }
 
     private String prompt(ClusterCache.Snapshot look) {

@@ -2,18 +2,19 @@ package org.pdtoolkit.ctl.render;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jline.utils.NonBlocking;
+import org.jline.utils.NonBlockingPumpReader;
 import org.junit.jupiter.api.Test;
 
 class KeyboardTest {
     @Test
     void decodesEveryKeyOfABurst() throws IOException {
         String typed = "\033[B\033OA\033[1;5C\033[6~\033[3~\033\033q\r\bé区\033";
-        Keyboard keyboard =
-                new Keyboard(new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)));
+        NonBlockingPumpReader input = NonBlocking.nonBlockingPumpReader();
+        input.getWriter().write(typed);
+        Keyboard keyboard = new Keyboard(input);
 
         for (int key :
                 List.of(

@@ -155,6 +155,12 @@ class TerminalTest {
         type("q");
         assertFalse(await("> top").contains("q quit"));
 
+        // The keys that follow q belong to the shell.
+        type("top", "Enter");
+        await("q quit");
+        type("qtso 1");
+        await("> tso 1");
+
         for (String[] exit : new String[][] {{"q", "exit 0"}, {"C-c", "exit 130"}}) {
             run(List.of("respawn-window", "-k"), "top");
             await("q quit");
@@ -330,6 +336,25 @@ class TerminalTest {
         await("Password of ops:");
         type("hunter2", "Enter");
         assertFalse(await("exit 0, terminal as before").contains("hunter2"));
+
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "respawn-pane",
+                                "-k",
+                                "sh",
+                                "-c",
+                                AROUND,
+                                "sh",
+                                "sh",
+                                "-c",
+                                ": | \"$@\"",
+                                "sh"));
+        words.addAll(pdctl("dumb", "context", "add", "test", "--user", "dev"));
+        tmux(words.toArray(new String[0]));
+        await("Password of dev:");
+        type("hunter3", "Enter");
+        assertFalse(await("exit 0, terminal as before").contains("hunter3"));
 
         List<String> piped =
                 List.of("respawn-pane", "-k", "sh", "-c", "\"$@\" </dev/null 2>&1 | cat", "sh");

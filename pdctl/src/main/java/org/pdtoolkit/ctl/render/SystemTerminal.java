@@ -1,0 +1,41 @@
+package org.pdtoolkit.ctl.render;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.jline.nativ.JLineNativeLoader;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+
+/** Opens the terminal of the standard streams. JLine allows only one at a time. */
+public final class SystemTerminal {
+    private SystemTerminal() {}
+
+    /**
+     * Opens the terminal. Closing it restores its mode.
+     *
+     * @param signals whether the terminal receives signals such as SIGINT, instead of the JVM
+     */
+    public static Terminal open(boolean signals) throws IOException {
+        // Silence JLine's logging, which is of no use at the prompt.
+        Logger.getLogger("org.jline").setLevel(Level.OFF);
+        // Stop JLine from asking the terminal whether it supports grapheme clusters. A remote
+        // terminal may reply after the user has started typing, and the reply would appear in the
+        // input line.
+        Terminal terminal =
+                TerminalBuilder.builder()
+                        .system(true)
+                        .dumb(true)
+                        .nativeSignals(signals)
+                        .graphemeCluster(false)
+                        .build();
+        // JLine deletes the library that it has unpacked only on a normal exit.
+        if (JLineNativeLoader.getNativeLibrarySourceUrl() != null) {
+            Files.deleteIfExists(Path.of(JLineNativeLoader.getNativeLibraryPath()));
+            Files.deleteIfExists(Path.of(JLineNativeLoader.getNativeLibraryPath() + ".lck"));
+        }
+        return terminal;
+    }
+}
