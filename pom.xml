@@ -37,6 +37,7 @@
     <!-- scripts/build and scripts/test set this from Git. -->
     <build.commit>None</build.commit>
 
+    <commons-compress.version>1.28.0</commons-compress.version>
     <commons-configuration.version>2.15.1</commons-configuration.version>
     <commons-io.version>2.22.0</commons-io.version>
     <commons-text.version>1.15.0</commons-text.version>
@@ -248,6 +249,11 @@
         <groupId>org.jline</groupId>
         <artifactId>jline</artifactId>
         <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons-compress.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>

@@ -1,5 +1,10 @@
 package org.pdtoolkit.ctl.render;
 
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +45,7 @@ final class CsvWriter {
         for (Object item : items) {
             records.add(Records.fields(item));
         }
-        StringBuilder text = new StringBuilder();
+        List<List<?>> lines = new ArrayList<>();
         Set<String> now = Records.names(records);
         for (int i = 0; i < items.size(); i++) {
             Map<String, Object> more = extra.apply(items.get(i));
@@ -49,7 +54,7 @@ final class CsvWriter {
         }
         if (!names.containsAll(now)) {
             if (headers) {
-                line(text, new ArrayList<>(now));
+                lines.add(new ArrayList<>(now));
             }
             names = now;
         }
@@ -58,33 +63,53 @@ final class CsvWriter {
             for (String name : names) {
                 cells.add(record.get(name));
             }
-            line(text, cells);
+            lines.add(cells);
         }
-        return text.toString();
+        return format(lines);
     }
 
     /** Formats rows whose columns are fixed, after a header line if it is the first call. */
     String fixed(List<String> columns, List<List<Object>> rows) {
-        StringBuilder text = new StringBuilder();
+        List<List<?>> lines = new ArrayList<>();
         if (headers && names.isEmpty()) {
-            line(text, columns);
+            lines.add(columns);
         }
         names = Set.copyOf(columns);
-        rows.forEach(row -> line(text, row));
+        lines.addAll(rows);
+        return format(lines);
+    }
+
+    private String format(List<List<?>> rows) {
+        if (tabs) {
+            StringBuilder text = new StringBuilder();
+            rows.forEach(row ->
+                    text.append(
+                            row.stream()
+                                    .map(value -> SafeText.lines(escaped(cell(value))))
+                                    .collect(Collectors.joining("\t", "", "\n"))));
+            return text.toString();
+        }
+        StringWriter text = new StringWriter();
+        try (CsvGenerator csv =
+                new CsvFactory()
+                        .enable(CsvGenerator.Feature.STRICT_CHECK_FOR_QUOTING)
+                        .createGenerator(text)) {
+            for (List<?> row : rows) {
+                csv.writeStartArray();
+                for (Object value : row) {
+                    csv.writeString(withoutControls(cell(value)));
+                }
+                csv.writeEndArray();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         return text.toString();
     }
 
-    private void line(StringBuilder text, List<?> cells) {
-        String separator = "";
-        for (Object value : cells) {
-            String cell = Records.cell(value);
-            boolean plain = value instanceof Json.Num || value instanceof Number;
-            String safe = plain ? cell : escapeFormula(cell);
-            text.append(separator)
-                    .append(tabs ? SafeText.lines(escaped(safe)) : quoted(withoutControls(safe)));
-            separator = tabs ? "\t" : ",";
-        }
-        text.append('\n');
+    private static String cell(Object value) {
+        String cell = Records.cell(value);
+        return value instanceof Json.Num || value instanceof Number ? cell : escapeFormula(cell);
     }
 
     private static String escapeFormula(String cell) {
@@ -107,16 +132,6 @@ final class CsvWriter {
         return Arrays.stream(cell.split("\r", -1))
                 .map(SafeText::lines)
                 .collect(Collectors.joining("\r"));
-    }
-
-    /** Quotes a CSV cell if needed, following RFC 4180. */
-    private static String quoted(String cell) {
-        for (int i = 0; i < cell.length(); i++) {
-            if (",\"\r\n".indexOf(cell.charAt(i)) >= 0) {
-                return '"' + cell.replace("\"", "\"\"") + '"';
-            }
-        }
-        return cell;
     }
 
     /** Escapes tabs and newlines in a TSV cell, so that every line has the same columns. */

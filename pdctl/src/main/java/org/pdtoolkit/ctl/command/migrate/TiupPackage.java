@@ -4,7 +4,6 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
@@ -15,6 +14,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
+import org.apache.commons.compress.archivers.ArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.pdtoolkit.ctl.client.CtlException;
 
 /**
@@ -26,40 +27,28 @@ import org.pdtoolkit.ctl.client.CtlException;
 record TiupPackage(Path file, String version, String architecture, String sha256) {
     private static final Pattern JAVA =
             Pattern.compile("pd-toolkit-(\\d+\\.\\d+\\.\\d+[\\w.-]*)-[0-9a-f]{8}/runtime/bin/java");
-    private static final int BLOCK = 512;
-    private static final int NAME_BYTES = 100;
-    private static final int SIZE_OFFSET = 124;
-    private static final int SIZE_BYTES = 12;
     private static final int ELF_MACHINE_OFFSET = 18;
     private static final Map<Integer, String> ARCHITECTURES = Map.of(62, "amd64", 183, "arm64");
 
     /** Reads the version and the architecture from the archive's content. */
     static TiupPackage read(Path file) {
-        try (InputStream in =
-                new GZIPInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
-            byte[] header = in.readNBytes(BLOCK);
-            while (header.length == BLOCK && header[0] != 0) {
-                Matcher name = JAVA.matcher(field(header, 0, NAME_BYTES));
+        try (TarArchiveInputStream in =
+                new TarArchiveInputStream(
+                        new GZIPInputStream(new BufferedInputStream(Files.newInputStream(file))))) {
+            for (ArchiveEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                Matcher name = JAVA.matcher(entry.getName());
                 if (name.matches()) {
                     return new TiupPackage(
                             file, "v" + name.group(1), architecture(in), sha256(file));
                 }
-                long size = Long.parseLong(field(header, SIZE_OFFSET, SIZE_BYTES), 8);
-                in.skipNBytes((size + BLOCK - 1) / BLOCK * BLOCK);
-                header = in.readNBytes(BLOCK);
             }
             throw new IOException("it has no pd-toolkit with a Java runtime");
-        } catch (IOException | NumberFormatException e) {
+        } catch (IOException e) {
             String reason = Files.exists(file) ? e.getMessage() : "no such file";
             throw CtlException.usage(
                     "cannot use " + file + " as pd-toolkit's TiUP package: " + reason,
                     "'scripts/package --tiup' builds pd-toolkit-VERSION-tiup.tar.gz");
         }
-    }
-
-    private static String field(byte[] header, int offset, int length) {
-        return new String(header, offset, length, StandardCharsets.ISO_8859_1)
-                .split("\0", 2)[0].strip();
     }
 
     private static String architecture(InputStream program) throws IOException {
