@@ -104,7 +104,8 @@ find_class_path() {
         exec 9<"$folder"
         folder=/proc/self/fd/9
     fi
-    for jar in "$dist"/lib/pd*.jar "$dist"/lib/[!p]*.jar "$dist"/lib/p[!d]*.jar; do
+    for jar in "$dist"/lib/pdctl*.jar "$dist"/lib/pd-*.jar "$dist"/lib/[!p]*.jar "$dist"/lib/p[!d]*.jar; do
+        [[ $jar != */'pdctl*.jar' ]] || continue
         [[ -e $jar ]] || return 1
         # Only 'pd-node certs' needs Bouncy Castle, whose manifests the JVM would read at every start.
         [[ ${jar##*/} != bc*-jdk18on-*.jar ]] || continue
@@ -241,6 +242,8 @@ find_ctl_flags() {
     jvm_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10
         -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
         -Dfile.encoding=UTF-8)
+    # Replaying the method profiles of the training compiles methods that a short command does not need.
+    jvm_flags+=(-XX:-AOTRecordTraining -XX:-AOTReplayTraining)
     # A TLS handshake spends most of its time in the arithmetic of these packages.
     jvm_flags+=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,sun.security.*::*,0.1'
         '-XX:CompileCommand=CompileThresholdScaling,java.math.*::*,0.1')

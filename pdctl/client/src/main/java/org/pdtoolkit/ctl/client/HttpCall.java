@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import org.apache.commons.io.input.ProxyInputStream;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ConnectionClosedException;
@@ -65,15 +64,13 @@ final class HttpCall extends DefaultBHttpClientConnection {
     }
 
     private InputStream until(Socket socket, long deadline) throws IOException {
-        return new ProxyInputStream(socket.getInputStream()) {
+        return new BlockInput(socket.getInputStream()) {
             @Override
-            protected void beforeRead(int count) throws IOException {
+            public int read(byte[] bytes, int from, int length) throws IOException {
                 socket.setSoTimeout(Dialer.millisTo(deadline));
-            }
-
-            @Override
-            protected void afterRead(int count) {
+                int count = in.read(bytes, from, length);
                 ended |= count < 0;
+                return count;
             }
         };
     }
@@ -103,25 +100,42 @@ final class HttpCall extends DefaultBHttpClientConnection {
         if (response.getEntity() == null) {
             return InputStream.nullInputStream();
         }
-        return new ProxyInputStream(response.getEntity().getContent()) {
+        return new BlockInput(response.getEntity().getContent()) {
             @Override
-            protected void afterRead(int count) throws IOException {
+            public int read(byte[] bytes, int from, int length) throws IOException {
+                int count;
+                try {
+                    count = in.read(bytes, from, length);
+                } catch (ConnectionClosedException | MalformedChunkCodingException e) {
+                    throw malformed(e);
+                }
                 // The parser accepts a last chunk size that the end of the stream has cut.
                 if (count < 0 && ended && response.getEntity().isChunked()) {
                     throw malformed(null);
                 }
+                return count;
             }
-
-            @Override
-            protected void handleIOException(IOException e) throws IOException {
-                throw e instanceof ConnectionClosedException
-                                || e instanceof MalformedChunkCodingException
-                        ? malformed(e)
-                        : e;
-            }
-
-            @Override
-            public void close() {}
         };
+    }
+
+    /**
+     * A filter that gets all reads as blocks, and closes nothing. Commons IO's ProxyInputStream
+     * would generate a class at every start (ADR 0012).
+     */
+    private abstract static class BlockInput extends InputStream {
+        final InputStream in;
+
+        BlockInput(InputStream in) {
+            this.in = in;
+        }
+
+        @Override
+        public abstract int read(byte[] bytes, int from, int length) throws IOException;
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
     }
 }
