@@ -104,8 +104,7 @@ find_class_path() {
         exec 9<"$folder"
         folder=/proc/self/fd/9
     fi
-    for jar in "$dist"/lib/pdctl*.jar "$dist"/lib/pd-*.jar "$dist"/lib/[!p]*.jar "$dist"/lib/p[!d]*.jar; do
-        [[ $jar != */'pdctl*.jar' ]] || continue
+    for jar in "$dist"/lib/pd*.jar "$dist"/lib/[!p]*.jar "$dist"/lib/p[!d]*.jar; do
         [[ -e $jar ]] || return 1
         # Only 'pd-node certs' needs Bouncy Castle, whose manifests the JVM would read at every start.
         [[ ${jar##*/} != bc*-jdk18on-*.jar ]] || continue
