@@ -110,6 +110,15 @@ final class ApiClient implements AutoCloseable {
                         : SocketFactory.getDefault();
     }
 
+    ManagedChannel channel() {
+        return channel;
+    }
+
+    /** Repeats a request until it succeeds. */
+    Response await(String endpoint, String request) {
+        return Await.value(endpoint, () -> call(endpoint, request), Response::ok);
+    }
+
     Response require(String endpoint, String request) {
         Response response = call(endpoint, request);
         assertTrue(response.ok(), endpoint + ": " + response.text());

@@ -43,8 +43,8 @@ class ApiGuardsTest {
         rows = table.rows;
     }
 
-    private GuardedNode start() {
-        GuardedNode node = new GuardedNode(directory);
+    private EmbeddedCluster start() {
+        EmbeddedCluster node = EmbeddedCluster.bootstrapped(directory);
         for (Row row : setup) {
             node.require(row.target(), row.request());
         }
@@ -63,8 +63,8 @@ class ApiGuardsTest {
 
     @Test
     void everyEndpointHasARowAndRefusesAnOversizedRequest() throws Exception {
-        try (GuardedNode node = new GuardedNode(directory)) {
-            Set<String> served = new TreeSet<>(node.rpcs());
+        try (EmbeddedCluster node = EmbeddedCluster.bootstrapped(directory)) {
+            Set<String> served = new TreeSet<>(GuardRows.registeredRpcs(node));
             node.routes().forEach(route -> served.add(key(route.replace("*", "GET"))));
             Set<String> listed = new TreeSet<>();
             rows.forEach(row -> listed.add(key(row.endpoint())));
@@ -77,7 +77,7 @@ class ApiGuardsTest {
                     listed.stream().filter(name -> !served.contains(name)).toList(),
                     "rows without an endpoint");
             for (Row listedRow : rows) {
-                for (Row row : GuardRows.withGateway(listedRow, node.client())) {
+                for (Row row : GuardRows.withGateway(listedRow, node.client("pd1"))) {
                     checkSizeLimit(row, node);
                 }
             }
@@ -93,9 +93,9 @@ class ApiGuardsTest {
      * Declares the size without sending the body: the request must be rejected before memory is
      * allocated.
      */
-    private void checkSizeLimit(Row row, GuardedNode node) throws Exception {
+    private void checkSizeLimit(Row row, EmbeddedCluster node) throws Exception {
         if (row.isRpc()) {
-            try (RawCall call = new RawCall(node.address(), row.endpoint())) {
+            try (RawCall call = new RawCall(node.address("pd1"), row.endpoint())) {
                 call.send(Unpooled.buffer().writeByte(0).writeInt(HUGE_BYTES));
                 String status = call.end.get(Await.SECONDS, TimeUnit.SECONDS);
                 expect(
@@ -107,7 +107,8 @@ class ApiGuardsTest {
         } else {
             String[] words = row.target().split(" ");
             Map<String, String> length = Map.of("Content-Length", Integer.toString(HUGE_BYTES));
-            int status = RawHttp.request(node.address(), words[0], words[1], length, "").status();
+            int status =
+                    RawHttp.request(node.address("pd1"), words[0], words[1], length, "").status();
             expect(status == 413, row, "413", status);
         }
     }
@@ -115,15 +116,15 @@ class ApiGuardsTest {
     @Test
     @Tag("slow")
     void aFullStoreRefusesGrowthAndServesTheRest() throws Exception {
-        try (GuardedNode node = start()) {
+        try (EmbeddedCluster node = start()) {
             node.require(
                     "etcdserverpb.Maintenance/Alarm",
                     "action: ACTIVATE alarm: NOSPACE memberID: 1");
             for (Row listed : rows) {
-                for (Row row : GuardRows.withGateway(listed, node.client())) {
+                for (Row row : GuardRows.withGateway(listed, node.client("pd1"))) {
                     long keys = countKeys(node);
                     Response response = node.call(row.target(), row.request());
-                    boolean refused = response.text().contains(GuardedNode.NO_SPACE);
+                    boolean refused = response.text().contains("database space exceeded");
                     boolean holds =
                             switch (row.full()) {
                                 case "nospace" -> refused;
@@ -140,7 +141,7 @@ class ApiGuardsTest {
         assertAllHold();
     }
 
-    private static long countKeys(GuardedNode node) {
+    private static long countKeys(EmbeddedCluster node) {
         return Long.parseLong(
                 node.require(
                                 "etcdserverpb.KV/Range",
@@ -151,7 +152,7 @@ class ApiGuardsTest {
     @Test
     @Tag("slow")
     void authenticationCoversEveryEndpointThatExposesKeys() throws Exception {
-        try (GuardedNode node = start()) {
+        try (EmbeddedCluster node = start()) {
             for (String user : List.of("root", "guest")) {
                 node.require("etcdserverpb.Auth/UserAdd", "name: '" + user + "' password: 'pw'");
             }
@@ -165,18 +166,19 @@ class ApiGuardsTest {
         assertAllHold();
     }
 
-    private static String login(GuardedNode node, String user) {
+    private static String login(EmbeddedCluster node, String user) {
         return node.require("etcdserverpb.Auth/Authenticate", "name: '" + user + "' password: 'pw'")
                 .field("token");
     }
 
-    private void checkAccess(GuardedNode node, String token, Set<String> denied, List<Row> checked)
+    private void checkAccess(
+            EmbeddedCluster node, String token, Set<String> denied, List<Row> checked)
             throws IOException {
         for (Row listed : checked) {
-            for (Row row : GuardRows.withGateway(listed, node.client())) {
+            for (Row row : GuardRows.withGateway(listed, node.client("pd1"))) {
                 String header = row.isRpc() ? "token" : "Authorization";
                 Response response =
-                        node.client()
+                        node.client("pd1")
                                 .call(
                                         row.target(),
                                         row.request(),

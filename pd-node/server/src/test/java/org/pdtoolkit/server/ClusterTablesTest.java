@@ -26,12 +26,13 @@ class ClusterTablesTest {
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux: /proc")
     void reportsTheAnnouncedVersionAndDescribesTheHost() throws IOException {
-        try (GuardedNode node = new GuardedNode(directory, "--announced-version=v8.5.77")) {
+        try (EmbeddedCluster node =
+                EmbeddedCluster.bootstrapped(directory, "--announced-version=v8.5.77")) {
             for (String path : List.of("version", "status", "members")) {
                 Await.until("a version in " + path, () -> get(node, path).contains("version\""));
                 assertAnnounced(get(node, path));
             }
-            assertAnnounced(RawHttp.get(node.address(), "/metrics").body());
+            assertAnnounced(RawHttp.get(node.address("pd1"), "/metrics").body());
             assertAnnounced(
                     node.require("etcdserverpb.KV/Range", "key: '/pd/' range_end: '/pd0'").text());
 
@@ -57,7 +58,8 @@ class ClusterTablesTest {
 
     @Test
     void dumpsItsThreadsAndShowsItsOptionsWithoutSecrets() throws IOException {
-        try (GuardedNode node = new GuardedNode(directory, "--initial-cluster-token=SECRET")) {
+        try (EmbeddedCluster node =
+                EmbeddedCluster.bootstrapped(directory, "--initial-cluster-token=SECRET")) {
             String threads = get(node, "debug/threads");
             assertTrue(threads.contains("\"consensus\" #"), threads);
             assertTrue(threads.contains("ClusterTablesTest.dumpsItsThreads"), threads);
@@ -68,7 +70,7 @@ class ClusterTablesTest {
         }
     }
 
-    private static String get(GuardedNode node, String path) {
+    private static String get(EmbeddedCluster node, String path) {
         return node.call("GET /pd/api/v1/" + path, "").text();
     }
 

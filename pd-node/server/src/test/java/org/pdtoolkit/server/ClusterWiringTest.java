@@ -4,31 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.metapb.RegionEpoch;
@@ -55,9 +49,7 @@ class ClusterWiringTest {
 
     @TempDir private Path directory;
 
-    private final List<NodeConfig> configs = new ArrayList<>();
-    private final List<PdNode> nodes = new ArrayList<>();
-    private final List<ManagedChannel> channels = new ArrayList<>();
+    @AutoClose private EmbeddedCluster cluster;
 
     private static Region region(long id, String start, String end, long version) {
         return Region.newBuilder()
@@ -70,51 +62,25 @@ class ClusterWiringTest {
     }
 
     private void start(int members) {
-        List<String> peers = new ArrayList<>();
-        List<String> clients = new ArrayList<>();
-        for (int i = 1; i <= members; i++) {
-            clients.add("http://127.0.0.1:" + Ports.free(1));
-            peers.add("pd" + i + "=http://127.0.0.1:" + Ports.free(1));
-        }
-        for (int i = 1; i <= members; i++) {
-            configs.add(
-                    TestNodes.load(
-                            List.of(
-                                    "--name=pd" + i,
-                                    "--data-dir=" + directory.resolve("pd" + i),
-                                    "--client-urls=" + clients.get(i - 1),
-                                    "--peer-urls=" + peers.get(i - 1).substring(4),
-                                    "--initial-cluster=" + String.join(",", peers))));
-        }
-        configs.forEach(this::open);
-    }
-
-    private void open(NodeConfig config) {
-        nodes.add(PdNode.start(config, failure -> {}));
-        URI url = config.clientUrls().get(0);
-        channels.add(
-                NettyChannelBuilder.forAddress(url.getHost(), url.getPort())
-                        .usePlaintext()
-                        .build());
-    }
-
-    @AfterEach
-    void close() {
-        channels.forEach(ManagedChannel::shutdownNow);
-        nodes.forEach(PdNode::close);
+        cluster = new EmbeddedCluster(ClusterSpec.of(members, directory));
+        cluster.start();
     }
 
     /** Retries the call on all nodes until one returns a result. */
     private <T> T await(Function<PDGrpc.PDBlockingStub, T> question) {
-        return Await.value("a result from any node", () -> askAll(question), Objects::nonNull);
+        return await(cluster.running(), question);
     }
 
-    private <T> T askAll(Function<PDGrpc.PDBlockingStub, T> question) {
-        for (ManagedChannel channel : channels) {
+    private <T> T await(List<String> nodes, Function<PDGrpc.PDBlockingStub, T> question) {
+        return Await.value("a result from " + nodes, () -> ask(nodes, question), Objects::nonNull);
+    }
+
+    private <T> T ask(List<String> nodes, Function<PDGrpc.PDBlockingStub, T> question) {
+        for (String node : nodes) {
             try {
                 T answer =
                         question.apply(
-                                PDGrpc.newBlockingStub(channel)
+                                PDGrpc.newBlockingStub(cluster.client(node).channel())
                                         .withDeadlineAfter(Await.SECONDS, TimeUnit.SECONDS));
                 if (answer != null) {
                     return answer;
@@ -184,17 +150,6 @@ class ClusterWiringTest {
         }
     }
 
-    private int leader(List<ManagedChannel> all, RequestHeader header) {
-        String name =
-                await(pd -> {
-                    var members =
-                            pd.getMembers(GetMembersRequest.newBuilder().setHeader(header).build());
-                    return members.hasLeader() ? members.getLeader().getName() : null;
-                });
-        all.forEach(ManagedChannel::shutdownNow);
-        return Integer.parseInt(name.substring(2)) - 1;
-    }
-
     /** Ignores heartbeat responses. */
     private static final class Deaf implements StreamObserver<RegionHeartbeatResponse> {
         @Override
@@ -217,18 +172,15 @@ class ClusterWiringTest {
     void aRestartedNodeAnswersBeforeTheStoresHaveReported() throws IOException {
         start(1);
         RequestHeader header = bootstrap();
-        nodes.remove(0).close();
-        channels.remove(0).shutdownNow();
-        open(configs.get(0));
+        cluster.stop("pd1");
+        cluster.start("pd1");
         GetRegionResponse answer = await(pd -> at(pd, header, "z"));
         assertEquals(SECOND, answer.getRegion());
         assertEquals(FIRST, await(pd -> at(pd, header, "a")).getRegion());
         // Regions from disk are good enough for routing, but not for a promise.
-        URI url = configs.get(0).clientUrls().get(0);
+
         String verdict =
-                RawHttp.get(
-                                new InetSocketAddress(url.getHost(), url.getPort()),
-                                "/pd/api/v1/stores/ok-to-stop?store_id=1")
+                RawHttp.get(cluster.address("pd1"), "/pd/api/v1/stores/ok-to-stop?store_id=1")
                         .body();
         assertTrue(verdict.matches("(?s).*\"ok\": false.*2 regions (cannot|already).*"), verdict);
     }
@@ -244,25 +196,13 @@ class ClusterWiringTest {
         allowed.put(
                 Metadata.Key.of("pd-allow-follower-handle", Metadata.ASCII_STRING_MARSHALLER), "");
         var interceptor = MetadataUtils.newAttachHeadersInterceptor(allowed);
-        List<ManagedChannel> all = List.copyOf(channels);
-        for (ManagedChannel channel : all) {
-            channels.clear();
-            channels.add(channel);
+        for (String node : cluster.running()) {
             assertEquals(
                     SECOND,
-                    await(pd -> at(pd.withInterceptors(interceptor), header, "z")).getRegion());
+                    await(List.of(node), pd -> at(pd.withInterceptors(interceptor), header, "z"))
+                            .getRegion());
         }
-        int leader = leader(all, header);
-        channels.clear();
-        nodes.remove(leader).close();
-        configs.remove(leader);
-        for (NodeConfig config : configs) {
-            URI url = config.clientUrls().get(0);
-            channels.add(
-                    NettyChannelBuilder.forAddress(url.getHost(), url.getPort())
-                            .usePlaintext()
-                            .build());
-        }
+        cluster.stop(cluster.awaitLeader());
         GetRegionResponse answer = await(pd -> at(pd, header, "z"));
         assertEquals(SECOND, answer.getRegion());
         assertTrue(answer.hasLeader(), "as the former leader knew it");

@@ -2,24 +2,16 @@ package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.net.support.RawHttp;
-import org.pdtoolkit.server.settings.FileSettings;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.metapb.Cluster;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
@@ -54,34 +46,20 @@ class ConfigurationFileTest {
 
     @TempDir private Path directory;
 
-    private final InetSocketAddress client = Ports.address();
-    private final InetSocketAddress peer = Ports.address();
-    private final ManagedChannel channel =
-            NettyChannelBuilder.forAddress(client).usePlaintext().build();
-    private PdNode node;
+    @AutoClose private EmbeddedCluster cluster;
 
-    @AfterEach
-    void close() {
-        channel.shutdownNow();
-        node.close();
-    }
-
-    private void start(String toml) throws IOException {
-        String[] args = {
-            "--config=" + Files.writeString(directory.resolve("pd.toml"), toml),
-            "--data-dir=" + directory.resolve("data"),
-            "--client-urls=http://127.0.0.1:" + client.getPort(),
-            "--peer-urls=http://127.0.0.1:" + peer.getPort(),
-            "--sync-store-config=false"
-        };
-        LoadResult loaded = FileSettings.load(args, Map.of());
-        node = PdNode.start(assertInstanceOf(LoadResult.Start.class, loaded).config(), e -> {});
+    private void start(String toml) {
+        cluster.write("pd1", toml);
+        cluster.start("pd1", "--config=" + cluster.file("pd1"), "--sync-store-config=false");
     }
 
     /** Waits for status 200 and checks the body, ignoring whitespace. */
     private void assertShows(String target, String expected) throws IOException {
         RawHttp.Response response =
-                Await.value(target, () -> RawHttp.get(client, target), r -> r.status() == 200);
+                Await.value(
+                        target,
+                        () -> RawHttp.get(cluster.address("pd1"), target),
+                        r -> r.status() == 200);
         assertTrue(response.body().replaceAll("\\s", "").contains(expected), response.body());
     }
 
@@ -104,11 +82,12 @@ class ConfigurationFileTest {
 
     @Test
     void theFileSeedsANewClusterAndLaterTheStoredValuesWin() throws IOException {
+        cluster = new EmbeddedCluster(ClusterSpec.of(1, directory));
         start(FILE);
         assertShows("/pd/api/v1/config/replicate", "\"max-replicas\":5");
-        assertEquals(404, RawHttp.get(client, "/v3/kv/range").status());
+        assertEquals(404, RawHttp.get(cluster.address("pd1"), "/v3/kv/range").status());
 
-        PDGrpc.PDBlockingStub pd = PDGrpc.newBlockingStub(channel);
+        PDGrpc.PDBlockingStub pd = PDGrpc.newBlockingStub(cluster.client("pd1").channel());
         RequestHeader header = bootstrap(pd);
         Cluster tooMany =
                 Cluster.newBuilder().setId(header.getClusterId()).setMaxPeerCount(-1).build();
@@ -125,7 +104,7 @@ class ConfigurationFileTest {
         assertEquals(5, pd.getClusterConfig(get).getCluster().getMaxPeerCount());
         assertSeeded();
 
-        node.close();
+        cluster.stop("pd1");
         start(FILE.replace("= 5", "= 1").replace("7s", "8s"));
         assertSeeded();
     }

@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.pdtoolkit.server.Repairs.assertRejoins;
+import static org.pdtoolkit.server.Repairs.members;
+import static org.pdtoolkit.server.Repairs.repair;
+import static org.pdtoolkit.server.Repairs.startCluster;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
@@ -12,7 +16,6 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -44,19 +47,18 @@ import org.pdtoolkit.wire.etcdserverpb.WatchResponse;
 /** Tests that a leader which reads a damaged block leaves the cluster to the others. */
 @Tag("slow")
 class DamagedLeaderTest {
-    private static final String SETTINGS =
-            """
-            storage = "h2"
-            storage-options = "cache-bytes=1048576,journal-bytes=65536"
-            snapshot-count = 10
-            """;
+    private static final String[] SETTINGS = {
+        "--storage=h2",
+        "--storage-options=cache-bytes=1048576,journal-bytes=65536",
+        "--snapshot-count=10"
+    };
     private static final int KEYS = 40;
 
     @TempDir private Path folder;
 
     @Test
     void theOthersServeAndTheRepairBringsItBack() throws Exception {
-        try (RepairCluster cluster = new RepairCluster(folder, "http", SETTINGS)) {
+        try (EmbeddedCluster cluster = startCluster(folder, SETTINGS)) {
             for (int i = 0; i < KEYS; i++) {
                 PutRequest put =
                         PutRequest.newBuilder()
@@ -65,26 +67,26 @@ class DamagedLeaderTest {
                                         ByteString.copyFromUtf8(
                                                 "<value " + i + ">" + "x".repeat(100_000)))
                                 .build();
-                cluster.call("pd1", to -> KVGrpc.newBlockingStub(to).put(put));
+                cluster.rpc("pd1", to -> KVGrpc.newBlockingStub(to).put(put));
             }
             long leaderId = leaderOf(cluster, "pd1");
             String leader =
-                    cluster.members().stream()
+                    members(cluster).stream()
                             .filter(m -> m.getID() == leaderId)
                             .findFirst()
                             .orElseThrow()
                             .getName();
             String other = leader.equals("pd1") ? "pd2" : "pd1";
-            Path state = cluster.data(leader).resolve("state.h2");
+            Path state = cluster.dataDir(leader).resolve("state.h2");
             flipAll(state, "<value 3>");
 
             RangeRequest all =
                     RangeRequest.newBuilder().setKey(key(3)).setSerializable(true).build();
-            readAndAwaitEviction(cluster.config(leader).clientUrls().get(0), all);
+            readAndAwaitEviction(cluster.clientUrl(leader), all);
 
             for (String path : new String[] {"/health", "/readyz?verbose"}) {
                 HttpResponse<String> health =
-                        TestHttp.plain().get(cluster.config(leader).clientUrls().get(0) + path);
+                        TestHttp.plain().get(cluster.clientUrl(leader) + path);
                 assertEquals(503, health.statusCode(), health.body());
                 assertTrue(
                         health.body().contains(state + ": damaged")
@@ -92,36 +94,33 @@ class DamagedLeaderTest {
                         health.body());
             }
             assertEquals(
-                    200,
-                    TestHttp.plain()
-                            .get(cluster.config(leader).clientUrls().get(0) + "/livez")
-                            .statusCode());
+                    200, TestHttp.plain().get(cluster.clientUrl(leader) + "/livez").statusCode());
             Await.value(
                     "another leader",
                     () -> leaderOf(cluster, other),
                     id -> id != 0 && id != leaderId);
             assertEquals(
-                    1, cluster.call(other, to -> KVGrpc.newBlockingStub(to).range(all)).getCount());
+                    1, cluster.rpc(other, to -> KVGrpc.newBlockingStub(to).range(all)).getCount());
 
             // Without a quorum of the others, the member may have the only copy.
             cluster.stop(other);
-            awaitGrpc(cluster.config(leader).clientUrls().get(0), true);
+            awaitGrpc(cluster.clientUrl(leader), true);
             assertEquals(0, leaderOf(cluster, leader));
             cluster.start(other);
-            awaitGrpc(cluster.config(leader).clientUrls().get(0), false);
+            awaitGrpc(cluster.clientUrl(leader), false);
 
             cluster.stop(leader);
-            Tool.Result repair = cluster.repair(leader);
+            Tool.Result repair = repair(cluster, leader);
             assertEquals(0, repair.code(), repair.err());
-            cluster.assertRejoins(leader, leaderId, false, key(3).toStringUtf8());
+            assertRejoins(cluster, leader, leaderId, false, key(3).toStringUtf8());
         }
     }
 
     /** Reads the damaged block, and checks that old and new watches end. */
-    private static void readAndAwaitEviction(URI url, RangeRequest damaged) throws Exception {
+    private static void readAndAwaitEviction(String url, RangeRequest damaged) throws Exception {
         try (MemberConnections channels =
                 MemberDialer.ofClient(Optional.empty()).connections("test")) {
-            Channel channel = channels.to(Destination.at(url.toString()));
+            Channel channel = channels.to(Destination.at(url));
             BlockingClientCall<WatchRequest, WatchResponse> watch =
                     WatchGrpc.newBlockingV2Stub(channel).watch();
             watch.write(
@@ -152,13 +151,13 @@ class DamagedLeaderTest {
         assertFalse(snapshot.contains("use another member"), "the snapshot is refused");
     }
 
-    private static void awaitGrpc(URI url, boolean accepted) {
+    private static void awaitGrpc(String url, boolean accepted) {
         Await.until(
                 "gRPC connections accepted: " + accepted,
                 () -> {
                     try (MemberConnections channels =
                             MemberDialer.ofClient(Optional.empty()).connections("test")) {
-                        MaintenanceGrpc.newBlockingStub(channels.to(Destination.at(url.toString())))
+                        MaintenanceGrpc.newBlockingStub(channels.to(Destination.at(url)))
                                 .status(StatusRequest.getDefaultInstance());
                         return accepted;
                     } catch (StatusRuntimeException refused) {
@@ -171,8 +170,8 @@ class DamagedLeaderTest {
         return ByteString.copyFromUtf8("/app/" + number);
     }
 
-    private static long leaderOf(RepairCluster cluster, String name) {
-        return cluster.call(
+    private static long leaderOf(EmbeddedCluster cluster, String name) {
+        return cluster.rpc(
                         name,
                         to ->
                                 MaintenanceGrpc.newBlockingStub(to)

@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,25 +38,22 @@ class EndpointTableTest {
                             + "|.*/(Tso|Authenticate|(List|Get)ResourceGroups?)");
 
     private static GuardRows table;
-    private static GuardedNode node;
+    @AutoClose private static EmbeddedCluster node;
     private static ApiClient proxy;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         table = new GuardRows();
-        node = new GuardedNode(directory);
+        node = EmbeddedCluster.bootstrapped(directory);
         table.setup.forEach(row -> node.require(row.target(), row.request()));
-        proxy = node.readOnlyProxy();
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
+        proxy =
+                node.startProxy(
+                        List.of("--proxy=readonly", "--endpoints=" + node.clientUrl("pd1")));
     }
 
     @Test
     void everyRegisteredEndpointHasARowAndEveryRowAnEndpoint() {
-        Set<String> registered = new HashSet<>(node.rpcs());
+        Set<String> registered = new HashSet<>(GuardRows.registeredRpcs(node));
         node.routes().forEach(route -> registered.add(route.replaceAll("\\{[^}]*}", "{}")));
         Set<String> rows = EndpointTable.endpoints();
 

@@ -43,11 +43,11 @@ import org.pdtoolkit.wire.RequestErrors;
 class ErrorHeadersTest {
     private static final String CODE = "pd-error-code";
     private static final String HINT = "pd-error-hint";
-    private static final Map<String, String> ADMIN =
-            RoleCluster.basic("admin", RoleCluster.PASSWORD);
+    private static final Map<String, String> ADMIN = TestRoles.basic("admin", TestRoles.PASSWORD);
     private static final Map<String, ManagedChannel> CHANNELS = new HashMap<>();
 
-    private static RoleCluster cluster;
+    private static TestRoles roles;
+    private static EmbeddedCluster cluster;
     private static String leader;
     private static String follower;
 
@@ -55,10 +55,11 @@ class ErrorHeadersTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = new RoleCluster(directory, false);
-        cluster.start();
-        leader = cluster.leader();
-        follower = RoleCluster.other(leader);
+        roles = new TestRoles(directory, false);
+        cluster = roles.cluster();
+        roles.start();
+        leader = cluster.awaitLeader();
+        follower = TestRoles.other(leader);
     }
 
     @AfterAll
@@ -84,7 +85,7 @@ class ErrorHeadersTest {
         if (endpoint.matches("pdpb.*|etcdserverpb.*|v3.*")) {
             Map<String, String> headers = new HashMap<>(ADMIN);
             if (endpoint.startsWith("pdpb")) {
-                headers.put("pd-forwarded-host", cluster.url(leader));
+                headers.put("pd-forwarded-host", cluster.clientUrl(leader));
             }
             assertEquals(expected, rpc(follower, endpoint, body, headers), "follower");
             assertEquals(expected, rpc("proxy", endpoint, body, headers), "proxy");
@@ -120,7 +121,7 @@ class ErrorHeadersTest {
     @Test
     void theStatusAndMessageOfAnErrorInTheResponseHeaderAreUnchanged() {
         ApiClient.Response response =
-                cluster.withPassword(leader, "admin").call("pdpb.PD/GetStore", "store_id: 9");
+                roles.withPassword(leader, "admin").call("pdpb.PD/GetStore", "store_id: 9");
 
         assertFalse(response.ok());
         assertTrue(
@@ -144,7 +145,7 @@ class ErrorHeadersTest {
     }
 
     private static InetSocketAddress address(String node) {
-        return new InetSocketAddress("127.0.0.1", URI.create(cluster.url(node)).getPort());
+        return new InetSocketAddress("127.0.0.1", URI.create(cluster.clientUrl(node)).getPort());
     }
 
     private static Outcome http(String node, String endpoint, String body) throws IOException {
@@ -190,8 +191,7 @@ class ErrorHeadersTest {
                 },
                 headers);
         call.request(2);
-        call.sendMessage(
-                cluster.withPassword(node, "admin").message(method, request).toByteArray());
+        call.sendMessage(roles.withPassword(node, "admin").message(method, request).toByteArray());
         call.halfClose();
         return outcome.join();
     }

@@ -53,7 +53,7 @@ class ForcedMarginsTest {
         String[] flags = interrupted ? new String[0] : new String[] {FORCE};
         Issued before = startAndAllocate();
         if (interrupted) {
-            new SingleNode(data, "file", FORCE, "--etcd-only").close();
+            EmbeddedCluster.single(data, FORCE, "--etcd-only").close();
         }
         Issued forced = startAndAllocate(flags);
         assertTrue(forced.id() > before.id() + IDS, forced + " after " + before);
@@ -86,27 +86,27 @@ class ForcedMarginsTest {
     }
 
     /** Returns the last allocated keyspace id. Stores one first, as a bootstrap would. */
-    private static long lastKeyspaceId(SingleNode node, long cluster) {
+    private static long lastKeyspaceId(EmbeddedCluster node, long cluster) {
         ByteString key =
                 ByteString.copyFromUtf8(
                         new KeyPath(cluster).of(KeyPath.KEYSPACE_ALLOC_ID).toUtf8());
         RangeRequest range = RangeRequest.newBuilder().setKey(key).build();
-        RangeResponse stored = node.call(to -> KVGrpc.newBlockingStub(to).range(range));
+        RangeResponse stored = node.rpc(to -> KVGrpc.newBlockingStub(to).range(range));
         if (stored.getKvsCount() > 0) {
             return stored.getKvs(0).getValue().asReadOnlyByteBuffer().getLong();
         }
         ByteString zero = ByteString.copyFrom(new byte[Long.BYTES]);
         PutRequest put = PutRequest.newBuilder().setKey(key).setValue(zero).build();
-        node.call(to -> KVGrpc.newBlockingStub(to).put(put));
+        node.rpc(to -> KVGrpc.newBlockingStub(to).put(put));
         return 0;
     }
 
     private Issued startAndAllocate(String... flags) {
-        try (SingleNode node = new SingleNode(data, "file", flags)) {
+        try (EmbeddedCluster node = EmbeddedCluster.single(data, flags)) {
             node.get("/pd/api/v1/leader");
             GetMembersRequest members = GetMembersRequest.getDefaultInstance();
             long cluster =
-                    node.call(to -> PDGrpc.newBlockingStub(to).getMembers(members))
+                    node.rpc(to -> PDGrpc.newBlockingStub(to).getMembers(members))
                             .getHeader()
                             .getClusterId();
             RequestHeader header = RequestHeader.newBuilder().setClusterId(cluster).build();
@@ -114,13 +114,11 @@ class ForcedMarginsTest {
             TsoRequest tso = TsoRequest.newBuilder().setHeader(header).setCount(1).build();
             RangeRequest any = RangeRequest.newBuilder().setKey(KEY).build();
             long revision =
-                    node.call(to -> KVGrpc.newBlockingStub(to).range(any))
-                            .getHeader()
-                            .getRevision();
+                    node.rpc(to -> KVGrpc.newBlockingStub(to).range(any)).getHeader().getRevision();
             return new Issued(
-                    node.call(to -> PDGrpc.newBlockingStub(to).allocID(id)).getId(),
+                    node.rpc(to -> PDGrpc.newBlockingStub(to).allocID(id)).getId(),
                     lastKeyspaceId(node, cluster),
-                    node.call(to ->
+                    node.rpc(to ->
                                     ClientCalls.blockingServerStreamingCall(
                                                     to,
                                                     PDGrpc.getTsoMethod(),

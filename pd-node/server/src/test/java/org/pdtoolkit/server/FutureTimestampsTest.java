@@ -19,7 +19,7 @@ class FutureTimestampsTest {
     private static final String PATH = "/pd/api/v1/gc/future-timestamps";
     private static final long HOUR_MILLIS = 3_600_000;
 
-    private GuardedNode node;
+    private EmbeddedCluster node;
 
     private String first(String regex, String endpoint, String request) {
         String body = node.require(endpoint, request).text();
@@ -47,7 +47,7 @@ class FutureTimestampsTest {
 
     @Test
     void wrongValuesLeaveTheTimestampsAloneAndAreCorrected(@TempDir Path directory) {
-        try (GuardedNode started = new GuardedNode(directory)) {
+        try (EmbeddedCluster started = EmbeddedCluster.bootstrapped(directory)) {
             node = started;
             String root = "/pd/" + first("cluster_id: (\\d+)", "pdpb.PD/GetMembers", "") + "/";
             long nanos = System.currentTimeMillis() * 1_000_000;

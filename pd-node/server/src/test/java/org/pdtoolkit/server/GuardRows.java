@@ -6,7 +6,9 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.pdtoolkit.etcdapi.gateway.GatewayRoute;
+import org.pdtoolkit.tests.support.TestHttp;
 
 /** The rows of {@code api-guards.txt}: an example request for every RPC and HTTP route. */
 final class GuardRows {
@@ -58,5 +60,15 @@ final class GuardRows {
             }
         }
         return all;
+    }
+
+    /** Returns the RPCs that pd1 has registered, each of which has metrics from the start. */
+    static List<String> registeredRpcs(EmbeddedCluster cluster) {
+        return Pattern.compile(
+                        "grpc_server_started_total\\{grpc_method=\"(\\w+)\",grpc_service=\"([\\w.]+)\"")
+                .matcher(TestHttp.plain().get(cluster.clientUrl("pd1") + "/metrics").body())
+                .results()
+                .map(rpc -> rpc.group(2) + "/" + rpc.group(1))
+                .toList();
     }
 }

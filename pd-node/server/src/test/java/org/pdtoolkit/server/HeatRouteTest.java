@@ -20,10 +20,9 @@ class HeatRouteTest {
 
     @Test
     void respondsWithCompactJsonAndRejectsInvalidParameters(@TempDir Path data) throws IOException {
-        try (SingleNode node = new SingleNode(data, "file")) {
-            assertEquals(
-                    List.of(), ReleasedCluster.list(node.get(HEAT + "?step=60000"), "samples"));
-            try (InputStream in = URI.create(node.url() + HEAT).toURL().openStream()) {
+        try (EmbeddedCluster node = EmbeddedCluster.single(data)) {
+            assertEquals(List.of(), ReleasedState.list(node.get(HEAT + "?step=60000"), "samples"));
+            try (InputStream in = URI.create(node.clientUrl("pd1") + HEAT).toURL().openStream()) {
                 String body = new String(in.readAllBytes(), StandardCharsets.UTF_8);
                 assertTrue(body.startsWith("{\"member\":\"pd1\",\"now\":"), body);
             }

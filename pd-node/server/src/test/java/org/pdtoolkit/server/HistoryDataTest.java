@@ -2,8 +2,8 @@ package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.server.ReleasedCluster.at;
-import static org.pdtoolkit.server.ReleasedCluster.list;
+import static org.pdtoolkit.server.ReleasedState.at;
+import static org.pdtoolkit.server.ReleasedState.list;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -40,7 +40,7 @@ class HistoryDataTest {
     @TempDir private Path folder;
 
     /** Returns the times at which the node has started, as far as its history has them. */
-    static List<Object> starts(SingleNode node) {
+    static List<Object> starts(EmbeddedCluster node) {
         return list(node.get(EVENTS), "events").stream()
                 .filter(event -> at(event, "text").equals("member pd1 started"))
                 .map(event -> at(event, "time"))
@@ -48,7 +48,7 @@ class HistoryDataTest {
     }
 
     /** Returns the starts, once the node has opened its history. */
-    private static List<Object> awaitStarts(SingleNode node) {
+    private static List<Object> awaitStarts(EmbeddedCluster node) {
         Await.until("a recorded start", () -> !starts(node).isEmpty());
         return starts(node);
     }
@@ -59,14 +59,15 @@ class HistoryDataTest {
         Tool.runOk("import", RELEASE.resolve("export.bin"), "--data-dir", data, "--to", "file");
         List<Object> hotPeers = writeReleasedHotRegions(data);
         List<Object> first;
-        try (SingleNode node = new SingleNode(data, "file")) {
+        try (EmbeddedCluster node = EmbeddedCluster.single(data)) {
             first = awaitStarts(node);
             assertEquals(1, first.size());
         }
 
         Path converted = folder.resolve("converted");
         Tool.runOk("convert", data, "--to", "h2", "--output", converted);
-        try (SingleNode node = new SingleNode(converted, "h2", "--force-new-cluster")) {
+        try (EmbeddedCluster node =
+                EmbeddedCluster.single(converted, "--storage=h2", "--force-new-cluster")) {
             assertEquals(2, awaitStarts(node).size());
             assertTrue(starts(node).containsAll(first));
             assertTrue(hotPeers.equals(hotHistory(node)), "the hot peers of 0.3.0 differ");
@@ -74,7 +75,7 @@ class HistoryDataTest {
 
         Path restored = restore();
         Files.move(converted.resolve("history"), restored.resolve("history"));
-        try (SingleNode node = new SingleNode(restored, "file")) {
+        try (EmbeddedCluster node = EmbeddedCluster.single(restored)) {
             assertEquals(3, awaitStarts(node).size());
             assertTrue(starts(node).containsAll(first));
             assertEquals(List.of(), list(node.get(EVENTS), "gaps"));
@@ -85,12 +86,12 @@ class HistoryDataTest {
     void replicatedEventsOutliveTheFilesAndAreReturnedOnlyOnRequest() throws IOException {
         Path data = folder.resolve("data");
         List<Object> first;
-        try (SingleNode node = new SingleNode(data, "file")) {
+        try (EmbeddedCluster node = EmbeddedCluster.single(data)) {
             first = awaitStarts(node);
             Await.until("the replicated start", () -> isReplicated(node, first.get(0)));
         }
         Files.move(data.resolve("history"), folder.resolve("lost"));
-        try (SingleNode node = new SingleNode(data, "file")) {
+        try (EmbeddedCluster node = EmbeddedCluster.single(data)) {
             assertEquals(1, awaitStarts(node).size());
             List<?> events = list(node.get(EVENTS + "&replicated=true"), "events");
             assertEquals(first.get(0), at(events.get(0), "time"));
@@ -103,16 +104,13 @@ class HistoryDataTest {
     }
 
     /** The copy is written in the background, and the endpoint also lists those that wait. */
-    private static boolean isReplicated(SingleNode node, Object time) {
+    private static boolean isReplicated(EmbeddedCluster node, Object time) {
         RangeRequest all =
                 RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("/pd/"))
                         .setRangeEnd(ByteString.copyFromUtf8("/pd0"))
                         .build();
-        return node
-                .call(channel -> KVGrpc.newBlockingStub(channel).range(all))
-                .getKvsList()
-                .stream()
+        return node.rpc(channel -> KVGrpc.newBlockingStub(channel).range(all)).getKvsList().stream()
                 .anyMatch(pair -> pair.getKey().toStringUtf8().contains(time + "-"));
     }
 
@@ -129,7 +127,8 @@ class HistoryDataTest {
         return lines.stream().map(line -> JsonTree.parse(Bytes.utf8(line))).toList();
     }
 
-    private static List<?> hotHistory(SingleNode node) throws IOException, InterruptedException {
+    private static List<?> hotHistory(EmbeddedCluster node)
+            throws IOException, InterruptedException {
         String query =
                 "{\"end_time\":%s,\"is_leaders\":[true],\"is_learners\":[false]}"
                         .formatted(Long.MAX_VALUE);
@@ -137,7 +136,7 @@ class HistoryDataTest {
                 TestHttp.plain()
                         .send(
                                 "GET",
-                                node.url() + "/pd/api/v1/hotspot/regions/history",
+                                node.clientUrl("pd1") + "/pd/api/v1/hotspot/regions/history",
                                 query,
                                 "PD-Allow-follower-handle",
                                 "true");

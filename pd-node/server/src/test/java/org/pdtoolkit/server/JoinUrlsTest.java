@@ -1,7 +1,6 @@
 package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,28 +16,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.config.ConfigLoader;
-import org.pdtoolkit.config.LoadResult;
-import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.member.NodeRuntime;
 import org.pdtoolkit.member.start.NodeStartException;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tools.certs.CertsCommand;
 import org.pdtoolkit.tools.storage.Tool;
@@ -51,54 +48,40 @@ class JoinUrlsTest {
 
     @TempDir Path folder;
 
-    private final Map<String, String> addresses = new ConcurrentHashMap<>();
-    private final Map<String, PdNode> nodes = new ConcurrentHashMap<>();
-    private final Map<String, NodeRuntime> runtimes = new ConcurrentHashMap<>();
-    private String scheme = "http";
+    @AutoClose private EmbeddedCluster cluster;
 
-    @AfterEach
-    void stop() {
-        nodes.values().forEach(PdNode::close);
+    @BeforeEach
+    void create() {
+        cluster =
+                new EmbeddedCluster(
+                        ClusterSpec.of(0, folder)
+                                .flags("--etcd-only", "--strict-reconfig-check=false"));
     }
 
-    private List<String> flags(String name, String... more) {
-        List<String> flags = new ArrayList<>(List.of(more));
-        flags.add("--name=" + name);
-        flags.add("--data-dir=" + folder.resolve(name));
-        flags.add("--client-urls=%s://<%s-client>".formatted(scheme, name));
-        flags.add("--peer-urls=%s://<%s-peer>".formatted(scheme, name));
-        flags.addAll(List.of("--etcd-only", "--strict-reconfig-check=false"));
-        if (scheme.equals("https")) {
-            flags.add("--cacert=" + folder.resolve("tls/ca.pem"));
-            flags.add("--cert=" + folder.resolve("tls/pd.pem"));
-            flags.add("--key=" + folder.resolve("tls/pd-key.pem"));
-        }
-        flags.replaceAll(flag -> ADDRESS.matcher(flag).replaceAll(found -> address(found.group())));
-        return flags;
+    private String[] resolve(String... flags) {
+        return Stream.of(flags)
+                .map(flag -> ADDRESS.matcher(flag).replaceAll(found -> address(found.group())))
+                .toArray(String[]::new);
     }
 
-    private String address(String name) {
-        return addresses.computeIfAbsent(name, unused -> "127.0.0.1:" + Ports.free(1));
+    private String address(String placeholder) {
+        String name = placeholder.replaceAll("^<|(-client|-peer)?>$", "");
+        String url =
+                placeholder.endsWith("-peer>") ? cluster.peerUrl(name) : cluster.clientUrl(name);
+        return URI.create(url).getAuthority();
     }
 
-    private void start(String name, String... more) {
-        LoadResult loaded = ConfigLoader.load(flags(name, more).toArray(String[]::new), Map.of());
-        NodeConfig config =
-                assertInstanceOf(LoadResult.Start.class, loaded, loaded::toString).config();
-        nodes.put(
-                name,
-                PdNode.start(
-                        config,
-                        context -> {
-                            runtimes.put(name, context.runtime());
-                            return NodeWiring.of(context);
-                        },
-                        failure -> {}));
+    private void start(String name, String... flags) {
+        cluster.start(name, resolve(flags));
+    }
+
+    private NodeRuntime runtime(String name) {
+        return cluster.context(name).runtime();
     }
 
     private int membersOf(String name) {
-        runtimes.get(name).ready().join();
-        return runtimes.get(name).consensus().members().size();
+        runtime(name).ready().join();
+        return runtime(name).consensus().members().size();
     }
 
     /** The second member starts at once, so the first may not have published its URLs yet. */
@@ -113,17 +96,23 @@ class JoinUrlsTest {
                     http  | http://<pd2-client>,http://<pd2-peer>,<pd1-client>,<pd1-client>
                     https | https://<dead>,<pd1-peer>
                     """)
-    void aMemberJoins(String urlScheme, String join) {
-        scheme = urlScheme;
+    void aMemberJoins(String scheme, String join) {
+
         if (scheme.equals("https")) {
             String[] init = {"init", folder.resolve("tls").toString(), "--member", "pd=127.0.0.1"};
             assertEquals(0, CertsCommand.run(init, System.out, System.err));
+            cluster.spec()
+                    .https()
+                    .flags(
+                            "--cacert=" + folder.resolve("tls/ca.pem"),
+                            "--cert=" + folder.resolve("tls/pd.pem"),
+                            "--key=" + folder.resolve("tls/pd-key.pem"));
         }
         start("pd1");
         start("pd2", "--join=" + join);
 
         assertEquals(2, membersOf("pd2"));
-        assertEquals(runtimes.get("pd1").raftClusterId(), runtimes.get("pd2").raftClusterId());
+        assertEquals(runtime("pd1").raftClusterId(), runtime("pd2").raftClusterId());
     }
 
     /** A load balancer drops the first connection at once, or the response to the addition. */
@@ -191,7 +180,7 @@ class JoinUrlsTest {
         start("pd1");
         start("pd2", "--join=http://<pd1-client>", "--advertise-peer-urls=http://<dead>");
         assertEquals(List.of("pd1"), voters());
-        nodes.remove("pd2").close();
+        cluster.stop("pd2");
 
         start("pd2", "--join=http://<pd1-client>");
 
@@ -203,7 +192,7 @@ class JoinUrlsTest {
     void aLearnerThatAnAdministratorAddedIsReadyAsALearner() {
         start("pd1");
         membersOf("pd1");
-        runtimes.get("pd1").members().add(List.of("http://" + address("<pd2-peer>")), true).join();
+        runtime("pd1").members().add(List.of("http://" + address("<pd2-peer>")), true).join();
 
         start("pd2", "--join=http://<pd1-client>");
 
@@ -213,7 +202,7 @@ class JoinUrlsTest {
 
     /** Reads linearizably, which needs a quorum. */
     private List<String> voters() {
-        return runtimes.get("pd1").members().list(true).join().stream()
+        return runtime("pd1").members().list(true).join().stream()
                 .filter(member -> !member.learner())
                 .map(Member::name)
                 .sorted()
@@ -246,7 +235,7 @@ class JoinUrlsTest {
         peer.createContext(
                 "/",
                 exchange -> {
-                    String id = Long.toHexString(runtimes.get("pd1").raftClusterId());
+                    String id = Long.toHexString(runtime("pd1").raftClusterId());
                     exchange.getResponseHeaders().set("X-Etcd-Cluster-ID", id);
                     exchange.sendResponseHeaders(200, 0);
                     exchange.getResponseBody().write("[]".getBytes(StandardCharsets.UTF_8));
@@ -259,9 +248,9 @@ class JoinUrlsTest {
             String message = refusal("--join=http://<pd1-client>");
             assertTrue(message.contains("runs pd-server"), message);
 
-            Path data = Files.createDirectories(folder.resolve("pd3"));
+            Path data = Files.createDirectories(cluster.dataDir("pd3"));
             List<Object> words = new ArrayList<>(List.of("repair", data, "--"));
-            words.addAll(flags("pd3", "--join=http://<pd1-client>"));
+            words.addAll(cluster.spec().arguments("pd3", resolve("--join=http://<pd1-client>")));
             Tool.Result repair = Tool.run(words.toArray());
             assertTrue(repair.err().contains("runs pd-server"), repair.err());
             assertEquals(1, membersOf("pd1"));
@@ -278,9 +267,9 @@ class JoinUrlsTest {
     void aRepairFindsTheClusterThroughAPeerUrlInJoin() throws IOException {
         start("pd1");
         membersOf("pd1");
-        Path data = Files.createDirectory(folder.resolve("pd2"));
+        Path data = Files.createDirectories(cluster.dataDir("pd2"));
         List<Object> words = new ArrayList<>(List.of("repair", data, "--"));
-        words.addAll(flags("pd2", "--join=http://<pd1-peer>"));
+        words.addAll(cluster.spec().arguments("pd2", resolve("--join=http://<pd1-peer>")));
 
         Tool.runOk(words.toArray());
 

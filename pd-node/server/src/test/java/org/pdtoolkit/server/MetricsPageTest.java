@@ -1,27 +1,17 @@
 package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.config.ConfigLoader;
-import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.net.observe.MetricRegistry.Description;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Ports;
-import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
-import org.pdtoolkit.wire.etcdserverpb.StatusRequest;
 
 /** Generates METRICS.md from the registry of a running member, and checks the committed page. */
 class MetricsPageTest {
@@ -63,40 +53,18 @@ class MetricsPageTest {
     /** Starts a member with a TLS port and calls it once, because both register more families. */
     private List<Description> families() throws Exception {
         TlsFiles tls = Certificates.issue().files(directory, true);
-        InetSocketAddress client = Ports.address();
-        String[] args = {
-            "--data-dir=" + directory.resolve("data"),
-            "--client-urls=http://127.0.0.1:" + client.getPort(),
+        String[] flags = {
             "--peer-urls=https://127.0.0.1:" + Ports.free(1),
             "--cert=" + tls.certificate(),
             "--key=" + tls.key()
         };
-        CompletableFuture<NodeContext> context = new CompletableFuture<>();
-        PdNode node =
-                PdNode.start(
-                        assertInstanceOf(LoadResult.Start.class, ConfigLoader.load(args, Map.of()))
-                                .config(),
-                        given -> {
-                            context.complete(given);
-                            return NodeWiring.of(given);
-                        },
-                        failure -> {});
-        ManagedChannel channel =
-                ManagedChannelBuilder.forAddress("127.0.0.1", client.getPort())
-                        .usePlaintext()
-                        .build();
-        try {
-            StatusRequest request = StatusRequest.getDefaultInstance();
+        try (EmbeddedCluster cluster = EmbeddedCluster.single(directory.resolve("data"), flags)) {
+            NodeContext context = cluster.context("pd1");
             assertEquals(
-                    context.join().runtime().consensus().memberId(),
-                    MaintenanceGrpc.newBlockingStub(channel)
-                            .status(request)
-                            .getHeader()
-                            .getMemberId());
-        } finally {
-            channel.shutdownNow();
-            node.close();
+                    Long.toUnsignedString(context.runtime().consensus().memberId()),
+                    cluster.require("etcdserverpb.Maintenance/Status", "").field("member_id"));
+            cluster.stop("pd1");
+            return context.metrics().describe();
         }
-        return context.join().metrics().describe();
     }
 }

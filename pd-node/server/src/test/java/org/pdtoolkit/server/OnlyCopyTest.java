@@ -1,6 +1,9 @@
 package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.pdtoolkit.server.Repairs.members;
+import static org.pdtoolkit.server.Repairs.put;
+import static org.pdtoolkit.server.Repairs.startCluster;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -31,25 +34,25 @@ class OnlyCopyTest {
 
     @Test
     void anyClientSavesItBesideAClusterThatWasBootstrappedAgain() throws IOException {
-        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
-            cluster.put("precious");
-            cluster.members();
+        try (EmbeddedCluster cluster = startCluster(folder)) {
+            put(cluster, "precious");
+            members(cluster);
 
             List<String> others = List.of("pd2", "pd3");
             for (String name : others) {
                 cluster.stop(name);
-                Files.move(cluster.data(name), folder.resolve("lost-" + name));
+                Files.move(cluster.dataDir(name), folder.resolve("lost-" + name));
             }
-            Files.move(cluster.data("pd1"), folder.resolve("lost-pd1"));
+            Files.move(cluster.dataDir("pd1"), folder.resolve("lost-pd1"));
             Await.until("the damage", () -> get(cluster, "pd1", "/health").contains("DAMAGED"));
             others.forEach(cluster::start);
             PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("new")).build();
-            cluster.call("pd2", to -> KVGrpc.newBlockingStub(to).put(put));
+            cluster.rpc("pd2", to -> KVGrpc.newBlockingStub(to).put(put));
             long before = memberLists(cluster);
             Await.until("the damaged member's probes", () -> memberLists(cluster) >= before + 3);
 
             String snapshot =
-                    cluster.call(
+                    cluster.rpc(
                             "pd1",
                             to ->
                                     text(
@@ -67,12 +70,12 @@ class OnlyCopyTest {
         return text.toString();
     }
 
-    private static long memberLists(RepairCluster cluster) {
+    private static long memberLists(EmbeddedCluster cluster) {
         Matcher count = MEMBER_LISTS.matcher(get(cluster, "pd2", "/metrics"));
         return count.find() ? Long.parseLong(count.group(1)) : 0;
     }
 
-    private static String get(RepairCluster cluster, String name, String path) {
-        return TestHttp.plain().get(cluster.config(name).clientUrls().get(0) + path).body();
+    private static String get(EmbeddedCluster cluster, String name, String path) {
+        return TestHttp.plain().get(cluster.clientUrl(name) + path).body();
     }
 }

@@ -2,7 +2,6 @@ package org.pdtoolkit.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,14 +28,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pdtoolkit.config.ConfigLoader;
-import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.pdapi.access.OpenApi;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
@@ -49,25 +47,12 @@ class PdNodeTest {
 
     @TempDir private Path directory;
 
-    private NodeConfig config() {
-        String client = url(Ports.address());
-        String peer = url(Ports.address());
-        LoadResult loaded =
-                ConfigLoader.load(
-                        new String[] {
-                            "--name=pd1",
-                            "--data-dir=" + directory.resolve("data"),
-                            "--client-urls=" + client,
-                            "--peer-urls=" + peer,
-                            "--election-interval=" + Elections.SLOW_SECONDS + "s",
-                            "--lease=" + LEASE_SECONDS
-                        },
-                        Map.of());
-        return assertInstanceOf(LoadResult.Start.class, loaded).config();
+    private ClusterSpec spec() {
+        return ClusterSpec.of(1, directory).flags(Elections.SLOW).flags("--lease=" + LEASE_SECONDS);
     }
 
-    private static String url(InetSocketAddress address) {
-        return "http://127.0.0.1:" + address.getPort();
+    private NodeConfig config() {
+        return EmbeddedCluster.load(spec().arguments("pd1"));
     }
 
     /**
@@ -77,28 +62,14 @@ class PdNodeTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void httpMayHaveUrlsOfItsOwn(boolean etcdOnly) throws Exception {
-        String client = url(Ports.address());
-        String http = url(Ports.address());
-        LoadResult loaded =
-                ConfigLoader.load(
-                        new String[] {
-                            "--name=pd1",
-                            "--data-dir=" + directory.resolve("data"),
-                            "--client-urls=" + client,
-                            "--listen-client-http-urls=" + http,
-                            "--peer-urls=" + url(Ports.address()),
-                            "--etcd-only=" + etcdOnly
-                        },
-                        Map.of());
-        NodeConfig config = assertInstanceOf(LoadResult.Start.class, loaded).config();
-        PdNode node = PdNode.start(config, failure -> {});
-        try {
+        String http = "http://127.0.0.1:" + Ports.free(1);
+        try (EmbeddedCluster cluster = new EmbeddedCluster(ClusterSpec.of(1, directory))) {
+            cluster.start("pd1", "--listen-client-http-urls=" + http, "--etcd-only=" + etcdOnly);
+            String client = cluster.clientUrl("pd1");
             assertEquals("200", status(http));
             assertEquals(etcdOnly ? "400" : "200", status(client));
             assertEquals(Status.Code.OK, range(client));
             assertNotEquals(Status.Code.OK, range(http));
-        } finally {
-            node.close();
         }
     }
 
@@ -170,17 +141,10 @@ class PdNodeTest {
      */
     @Test
     void figuresAreNamedAsEtcdsDashboardsAndPrometheusWantThem() {
-        CompletableFuture<NodeContext> setup = new CompletableFuture<>();
-        PdNode node =
-                PdNode.start(
-                        config(),
-                        given -> {
-                            setup.complete(given);
-                            return NodeWiring.of(given);
-                        },
-                        failure -> {});
-        String page = setup.join().metrics().scrape();
-        node.close();
+        String page;
+        try (EmbeddedCluster cluster = EmbeddedCluster.single(directory.resolve("data"))) {
+            page = cluster.context("pd1").metrics().scrape();
+        }
         for (String name :
                 List.of(
                         "etcd_server_health_success",

@@ -25,13 +25,13 @@ class QuotaTest {
     @TempDir private Path directory;
 
     /** Returns how many requests succeeded before the store was full. */
-    private static int fill(GuardedNode node, String endpoint, IntFunction<String> request) {
+    private static int fill(EmbeddedCluster node, String endpoint, IntFunction<String> request) {
         int accepted = 0;
         Response response = node.call(endpoint, request.apply(0));
         while (response.ok() && accepted < 2 * QUOTA_BYTES / VALUE.length()) {
             response = node.call(endpoint, request.apply(++accepted));
         }
-        assertTrue(response.text().contains(GuardedNode.NO_SPACE), "not refused: " + endpoint);
+        assertTrue(response.text().contains("database space exceeded"), "not refused: " + endpoint);
         return accepted;
     }
 
@@ -41,8 +41,8 @@ class QuotaTest {
 
     @Test
     void aFullStoreElectsALeaderAndRecoversAfterCompaction() {
-        try (GuardedNode node =
-                new GuardedNode(
+        try (EmbeddedCluster node =
+                EmbeddedCluster.bootstrapped(
                         directory,
                         "--quota-backend-bytes=" + QUOTA_BYTES,
                         "--auto-compaction-retention=0")) {
@@ -64,14 +64,14 @@ class QuotaTest {
                         "PATCH " + KEYSPACES + "/k" + k + "/config", "{\"config\":{\"a\":null}}");
             }
             compact(node);
-            TestNodes.awaitOk(node.client(), "POST " + KEYSPACES, keyspace(99));
+            node.client("pd1").await("POST " + KEYSPACES, keyspace(99));
         }
     }
 
     @Test
     void historyIsCompactedBeforeItFillsTheQuota() {
-        try (GuardedNode node =
-                new GuardedNode(directory, "--quota-backend-bytes=" + QUOTA_BYTES)) {
+        try (EmbeddedCluster node =
+                EmbeddedCluster.bootstrapped(directory, "--quota-backend-bytes=" + QUOTA_BYTES)) {
             for (int bytes = 0; bytes < QUOTA_BYTES * 0.7; bytes += VALUE.length()) {
                 node.require("etcdserverpb.KV/Put", "key: 'checkpoint' value: '" + VALUE + "'");
             }
@@ -88,30 +88,32 @@ class QuotaTest {
     @Test
     void aStoreFullOfLiveKeysIsLeftAloneUntilSomeAreDeleted() {
         String quota = "--quota-backend-bytes=" + QUOTA_BYTES;
-        try (GuardedNode file = new GuardedNode(directory.resolve("file"), quota);
-                GuardedNode h2 = new GuardedNode(directory.resolve("h2"), quota, "--storage=h2")) {
-            List<GuardedNode> nodes = List.of(file, h2);
-            for (GuardedNode node : nodes) {
+        try (EmbeddedCluster file = EmbeddedCluster.bootstrapped(directory.resolve("file"), quota);
+                EmbeddedCluster h2 =
+                        EmbeddedCluster.bootstrapped(
+                                directory.resolve("h2"), quota, "--storage=h2")) {
+            List<EmbeddedCluster> nodes = List.of(file, h2);
+            for (EmbeddedCluster node : nodes) {
                 fill(node, PUT, n -> "key: 'k" + n + "' value: '" + VALUE + "'");
             }
             List<Long> filled = nodes.stream().map(QuotaTest::revision).toList();
             for (int i = 0; i < nodes.size(); i++) {
-                GuardedNode node = nodes.get(i);
+                EmbeddedCluster node = nodes.get(i);
                 long kept = filled.get(i) + 1;
                 Await.until("timestamp saves", () -> revision(node) >= kept + 7);
                 node.require(RANGE, "key: 'a' revision: " + kept);
                 assertFalse(node.call(PUT, "key: 'a'").ok());
                 node.require("etcdserverpb.KV/DeleteRange", "key: 'k1' range_end: 'k4'");
             }
-            nodes.forEach(node -> TestNodes.awaitOk(node.client(), PUT, "key: 'a'"));
+            nodes.forEach(node -> node.client("pd1").await(PUT, "key: 'a'"));
         }
     }
 
-    private static long revision(GuardedNode node) {
+    private static long revision(EmbeddedCluster node) {
         return Long.parseLong(node.require(RANGE, "key: 'a'").field("revision"));
     }
 
-    private static void compact(GuardedNode node) {
+    private static void compact(EmbeddedCluster node) {
         String revision = node.require("etcdserverpb.KV/Range", "key: 'a'").field("revision");
         node.require("etcdserverpb.KV/Compact", "physical: true revision: " + revision);
         node.require("etcdserverpb.Maintenance/Defragment", "");

@@ -70,14 +70,14 @@ class ReadCostTest {
         List<Row> reads = new ArrayList<>(new GuardRows().rows);
         reads.removeIf(row -> !isRead(row) || BUDGETED.matcher(row.endpoint()).matches());
         UNLIMITED.forEach(path -> reads.add(new Row("", "", "GET /pd/api/v1/" + path, "")));
-        try (SingleNode node = new SingleNode(directory, "file")) {
+        try (EmbeddedCluster node = EmbeddedCluster.single(directory)) {
             long cluster =
-                    node.call(channel ->
+                    node.rpc(channel ->
                                     PDGrpc.newBlockingStub(channel)
                                             .getMembers(GetMembersRequest.getDefaultInstance()))
                             .getHeader()
                             .getClusterId();
-            URI url = URI.create(node.url());
+            URI url = URI.create(node.clientUrl("pd1"));
             try (ApiClient client =
                     new ApiClient(
                             new InetSocketAddress(url.getHost(), url.getPort()),
@@ -174,9 +174,9 @@ class ReadCostTest {
     }
 
     /** Splits the keys into regions, and leaves a hole at the end. */
-    private static void report(SingleNode node, long cluster, int count) throws Exception {
+    private static void report(EmbeddedCluster node, long cluster, int count) throws Exception {
         BlockingClientCall<RegionHeartbeatRequest, RegionHeartbeatResponse> stream =
-                node.call(channel -> PDGrpc.newBlockingV2Stub(channel).regionHeartbeat());
+                node.rpc(channel -> PDGrpc.newBlockingV2Stub(channel).regionHeartbeat());
         for (int i = 0; i < count; i++) {
             RegionHeartbeatRequest.Builder heartbeat =
                     RegionHeartbeatRequest.newBuilder()

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleasedClientsTest {
     @Test
     void servesWhatMasterHasDropped(@TempDir Path directory) {
-        try (GuardedNode node = new GuardedNode(directory)) {
+        try (EmbeddedCluster node = EmbeddedCluster.bootstrapped(directory)) {
             node.require(
                     "POST /pd/api/v1/schedulers",
                     "{\"name\":\"scatter-range\",\"range_name\":\"t\","
@@ -32,7 +32,7 @@ class ReleasedClientsTest {
         }
     }
 
-    private static void assertShows(GuardedNode node, String path, String expected) {
+    private static void assertShows(EmbeddedCluster node, String path, String expected) {
         String text = node.require("GET /pd/api/v1/" + path, "").text();
         assertTrue(text.contains(expected), text);
     }

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.server.ReleasedCluster.at;
-import static org.pdtoolkit.server.ReleasedCluster.base64;
-import static org.pdtoolkit.server.ReleasedCluster.json;
-import static org.pdtoolkit.server.ReleasedCluster.list;
+import static org.pdtoolkit.server.ReleasedState.at;
+import static org.pdtoolkit.server.ReleasedState.base64;
+import static org.pdtoolkit.server.ReleasedState.json;
+import static org.pdtoolkit.server.ReleasedState.list;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -135,7 +135,7 @@ class ReleasedDataTest {
         Path data = unpack(archive);
         String history = historyOf(data);
         assertTrue(history.contains("(upgrade, "), history);
-        new ReleasedCluster(archive, backendOf(archive)).assertServed(data, backendOf(archive));
+        new ReleasedState(archive, backendOf(archive)).assertServed(data, backendOf(archive));
         assertEquals(history, historyOf(data));
     }
 
@@ -152,7 +152,7 @@ class ReleasedDataTest {
         assertArrayEquals(
                 Files.readAllBytes(export), Tool.runOk("export", data, "--output", "-").data());
         assertEquals(keysIn(export.resolveSibling("file-expected.json")), keys("h2", data));
-        new ReleasedCluster(export, "file").assertServed(data, "h2");
+        new ReleasedState(export, "file").assertServed(data, "h2");
     }
 
     @ParameterizedTest
@@ -179,8 +179,8 @@ class ReleasedDataTest {
                 historyOf(data)
                         .matches(".*not begun \\(restore" + (older ? "" : " from \\d+") + "\\)"),
                 historyOf(data));
-        ReleasedCluster cluster = new ReleasedCluster(snapshot, "file");
-        try (SingleNode node = new SingleNode(data, "file")) {
+        ReleasedState cluster = new ReleasedState(snapshot, "file");
+        try (EmbeddedCluster node = EmbeddedCluster.single(data)) {
             cluster.assertRecords(node);
             cluster.assertAllocatesAbove(node, 1_000_000_000, years);
             Object identity = node.get("/pd/api/v1/admin/identity");
@@ -199,8 +199,8 @@ class ReleasedDataTest {
     void forceNewClusterSkipsIdsThatALostLeaderMayHaveAllocated(Path export) throws IOException {
         Path data = folder.resolve("data");
         Tool.runOk("import", export, "--data-dir", data, "--to", "file");
-        try (SingleNode node = new SingleNode(data, "file", "--force-new-cluster")) {
-            new ReleasedCluster(export, "file").assertAllocatesAbove(node, 1_000_000_000, 0);
+        try (EmbeddedCluster node = EmbeddedCluster.single(data, "--force-new-cluster")) {
+            new ReleasedState(export, "file").assertAllocatesAbove(node, 1_000_000_000, 0);
         }
         Path converted = folder.resolve("converted");
         Tool.runOk("convert", data, "--to", "h2", "--output", converted);

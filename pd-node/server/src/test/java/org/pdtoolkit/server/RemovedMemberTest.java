@@ -39,13 +39,15 @@ class RemovedMemberTest {
     @TempDir private Path directory;
     private final CompletableFuture<Void> staying = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
-    private RoleCluster cluster;
+    private TestRoles roles;
+    private EmbeddedCluster cluster;
     private String old;
     private String next;
 
     @BeforeEach
     void start() {
-        cluster = new RoleCluster(directory, true);
+        roles = new TestRoles(directory, true);
+        cluster = roles.cluster();
         cluster.extra =
                 new Wiring() {
                     @Override
@@ -56,9 +58,9 @@ class RemovedMemberTest {
                         }
                     }
                 };
-        cluster.start();
-        old = cluster.leader();
-        next = RoleCluster.other(old);
+        roles.start();
+        old = cluster.awaitLeader();
+        next = TestRoles.other(old);
     }
 
     @AfterEach
@@ -68,11 +70,11 @@ class RemovedMemberTest {
     }
 
     private ApiClient admin(String member) {
-        return cluster.withCertificate(member, "admin");
+        return roles.withCertificate(member, "admin");
     }
 
     private void remove() throws Exception {
-        TestNodes.awaitOk(admin(old), "DELETE /pd/api/v1/members/name/" + old, "");
+        admin(old).await("DELETE /pd/api/v1/members/name/" + old, "");
         staying.get(Await.SECONDS, TimeUnit.SECONDS);
     }
 
@@ -93,8 +95,8 @@ class RemovedMemberTest {
     @Test
     void itsClientsLoseNothingAndTheRemovalIsAudited() throws Exception {
         try (MemberConnections connections =
-                MemberDialer.ofClient(Optional.of(cluster.files("store"))).connections("test")) {
-            Channel channel = connections.to(Destination.at(cluster.url(old)));
+                MemberDialer.ofClient(Optional.of(roles.files("store"))).connections("test")) {
+            Channel channel = connections.to(Destination.at(cluster.clientUrl(old)));
             BlockingClientCall<WatchRequest, WatchResponse> before = watch(channel);
             CompletableFuture<Response> lock = waitingLock();
 
@@ -123,7 +125,7 @@ class RemovedMemberTest {
         admin(next).require("etcdserverpb.Lease/LeaseGrant", "ID: 7 TTL: 600");
         admin(next).require("etcdserverpb.Lease/LeaseGrant", "ID: 8 TTL: 600");
         admin(next).require("v3lockpb.Lock/Lock", "name: 'lock' lease: 7");
-        ApiClient client = cluster.withCertificate(old, "store");
+        ApiClient client = roles.withCertificate(old, "store");
         CompletableFuture<Response> lock =
                 CompletableFuture.supplyAsync(
                         () -> client.call("v3lockpb.Lock/Lock", "name: 'lock' lease: 8"),
@@ -151,7 +153,7 @@ class RemovedMemberTest {
         for (String list : List.of("pdpb.PD/GetMembers", "etcdserverpb.Cluster/MemberList")) {
             assertFalse(client.require(list, "").text().contains('"' + old + '"'), list);
         }
-        Map<String, String> viaFollower = Map.of("pd-forwarded-host", cluster.url(next));
+        Map<String, String> viaFollower = Map.of("pd-forwarded-host", cluster.clientUrl(next));
         assertTrue(client.call("pdpb.PD/GetStore", "store_id: 1", viaFollower).ok());
         admin("proxy").require(PUT, "key: 'p'");
         admin("proxy").require("GET /pd/api/v1/stores", "");
@@ -164,10 +166,10 @@ class RemovedMemberTest {
         assertTrue(client.call("grpc.health.v1.Health/Check", "").text().contains("NOT_SERVING"));
         assertTrue(client.call("GET /health", "").text().startsWith("503"));
         // The member that forwards lends no caller its own role.
-        ApiClient reader = cluster.withCertificate(old, "reader");
+        ApiClient reader = roles.withCertificate(old, "reader");
         assertTrue(reader.call(PUT, "key: 'w'").text().startsWith("PERMISSION_DENIED"));
         assertTrue(reader.call("POST /pd/api/v1/config", "{}").text().startsWith("403"));
-        assertTrue(cluster.member(old).alive(0), "the watchdog would kill the member");
+        assertTrue(cluster.node(old).alive(0), "the watchdog would kill the member");
     }
 
     @Test
@@ -185,7 +187,7 @@ class RemovedMemberTest {
         assertEquals(
                 "UNAVAILABLE there is no connection available",
                 admin(old).call(PUT, "key: 'w'").text());
-        Map<String, String> root = RoleCluster.basic("root", "p");
+        Map<String, String> root = TestRoles.basic("root", "p");
         assertTrue(admin(old).call(PUT, "key: 'w'", root).ok());
     }
 }

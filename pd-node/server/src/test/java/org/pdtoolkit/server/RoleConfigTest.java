@@ -26,7 +26,7 @@ class RoleConfigTest {
 
     @BeforeAll
     static void writeFiles() throws Exception {
-        RoleCluster.issueCertificates(directory);
+        TestRoles.issueCertificates(directory);
         Files.copy(directory.resolve("tls/ca.pem"), directory.resolve("copy.pem"));
         Certificates.issue().files(Files.createDirectory(directory.resolve("other")), true);
         Files.writeString(
@@ -52,7 +52,7 @@ class RoleConfigTest {
         args.add("--config=" + directory.resolve(file + ".toml"));
         args.add("--data-dir=" + directory.resolve("data"));
         if (file.startsWith("tls")) {
-            args.addAll(RoleCluster.tlsFlags(directory, "pd1"));
+            args.addAll(TestRoles.tlsFlags(directory, "pd1"));
         }
         return ConfigLoader.load(args.toArray(String[]::new), Map.of());
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,8 @@ class RoleMatrixTest {
                             + "|.*/(Tso|SyncRegions|MemberList|Status|AuthStatus|Alarm)");
 
     @TempDir private Path directory;
+    private TestRoles roles;
+    @AutoClose private EmbeddedCluster cluster;
 
     private final GuardRows table = new GuardRows();
     private final List<String> wrong = new ArrayList<>();
@@ -78,22 +81,20 @@ class RoleMatrixTest {
     @Test
     @Tag("long")
     void certificates() throws IOException {
-        try (RoleCluster cluster = start(true)) {
-            for (String name : List.of("stranger", "reader", "store", "operator", "admin")) {
-                check(cluster, "cert:", name, node -> cluster.withCertificate(node, name));
-            }
-            check(cluster, "cert:", "pd3", node -> cluster.withCertificate(node, "pd3"));
-            check(cluster, "cert:", "proxy", node -> cluster.withCertificate(node, "proxy"));
+        start(true);
+        for (String name : List.of("stranger", "reader", "store", "operator", "admin")) {
+            check("cert:", name, node -> roles.withCertificate(node, name));
         }
+        check("cert:", "pd3", node -> roles.withCertificate(node, "pd3"));
+        check("cert:", "proxy", node -> roles.withCertificate(node, "proxy"));
         assertTrue(wrong.isEmpty(), () -> String.join("\n", wrong));
     }
 
     @Test
     @Tag("slow")
     void noCredentials() throws IOException {
-        try (RoleCluster cluster = start(false)) {
-            check(cluster, "", NO_CREDENTIALS, node -> cluster.withCertificate(node, ""));
-        }
+        start(false);
+        check("", NO_CREDENTIALS, node -> roles.withCertificate(node, ""));
         assertTrue(wrong.isEmpty(), () -> String.join("\n", wrong));
     }
 
@@ -101,32 +102,25 @@ class RoleMatrixTest {
     @Test
     @Tag("long")
     void etcdUsers() throws IOException {
-        try (RoleCluster cluster = start(false)) {
-            for (String name : RoleCluster.ROLES) {
-                check(cluster, "user:", name, node -> cluster.withPassword(node, name));
-            }
+        start(false);
+        for (String name : TestRoles.ROLES) {
+            check("user:", name, node -> roles.withPassword(node, name));
         }
         assertTrue(wrong.isEmpty(), () -> String.join("\n", wrong));
     }
 
-    private RoleCluster start(boolean tls) {
-        RoleCluster cluster = new RoleCluster(directory, tls);
-        try {
-            cluster.start();
-            table.setup.forEach(row -> cluster.eventually(row.target(), row.request()));
-        } catch (RuntimeException | AssertionError e) {
-            cluster.close();
-            throw e;
-        }
-        return cluster;
+    private void start(boolean tls) {
+        roles = new TestRoles(directory, tls);
+        cluster = roles.cluster();
+        roles.start();
+        table.setup.forEach(row -> cluster.eventually(row.target(), row.request()));
     }
 
-    private void check(
-            RoleCluster cluster, String kind, String name, Function<String, ApiClient> clients)
+    private void check(String kind, String name, Function<String, ApiClient> clients)
             throws IOException {
         String role = name.equals("pd3") ? "member" : name.equals("stranger") ? "" : name;
         String caller = name.isEmpty() ? "a caller without credentials" : kind + name;
-        String leader = cluster.leader();
+        String leader = cluster.awaitLeader();
         Set<String> served = new HashSet<>();
         for (Row listed : table.rows) {
             Rule rule = rule(listed.endpoint());
@@ -141,14 +135,14 @@ class RoleMatrixTest {
                         continue;
                     }
                     String node =
-                            Map.of("leader", leader, "follower", RoleCluster.other(leader))
+                            Map.of("leader", leader, "follower", TestRoles.other(leader))
                                     .getOrDefault(way, way);
                     Response response =
                             clients.apply(node)
                                     .call(
                                             row.target(),
                                             row.request(),
-                                            Map.of("pd-forwarded-host", cluster.url(leader)));
+                                            Map.of("pd-forwarded-host", cluster.clientUrl(leader)));
                     boolean holds =
                             allowed
                                     ? !DENIAL.matcher(response.text()).lookingAt()
@@ -167,7 +161,7 @@ class RoleMatrixTest {
                         served.add(way + (row.isRpc() ? " gRPC" : " HTTP"));
                     }
                     if (allowed && row.endpoint().endsWith("/leader/resign")) {
-                        leader = cluster.leader();
+                        leader = cluster.awaitLeader();
                     }
                 }
             }

@@ -18,7 +18,7 @@ class RoleTokensTest {
 
     @TempDir private Path directory;
 
-    private static void enableAuth(GuardedNode node) {
+    private static void enableAuth(EmbeddedCluster node) {
         node.require(AUTH + "UserAdd", "name: 'root' password: 'pw'");
         node.require(AUTH + "UserGrantRole", "user: 'root' role: 'root'");
         node.require(AUTH + "AuthEnable", "");
@@ -28,33 +28,35 @@ class RoleTokensTest {
     void aSignedTokenEndsWithItsPassword() throws IOException {
         Path key = Files.writeString(directory.resolve("key"), "k".repeat(64));
         String jwt = "--auth-token=jwt,sign-method=HS256,priv-key=" + key;
-        try (GuardedNode node = new GuardedNode(directory, jwt, "--role-admin=anyone")) {
+        try (EmbeddedCluster node =
+                EmbeddedCluster.bootstrapped(directory, jwt, "--role-admin=anyone")) {
             enableAuth(node);
             String login = "name: 'root' password: 'pw'";
             Map<String, String> token =
                     Map.of("token", node.require(AUTH + "Authenticate", login).field("token"));
-            assertTrue(node.client().call("pdpb.PD/AllocID", "", token).ok());
-            assertTrue(node.client().call(AUTH + "UserChangePassword", login, token).ok());
+            assertTrue(node.client("pd1").call("pdpb.PD/AllocID", "", token).ok());
+            assertTrue(node.client("pd1").call(AUTH + "UserChangePassword", login, token).ok());
             assertEquals(
                     "UNAUTHENTICATED etcdserver: invalid auth token",
-                    node.client().call("pdpb.PD/AllocID", "", token).text());
+                    node.client("pd1").call("pdpb.PD/AllocID", "", token).text());
         }
     }
 
     @Test
     void etcdAcceptsBasicCredentialsWhileRolesAreOff() {
-        try (GuardedNode node = new GuardedNode(directory)) {
+        try (EmbeddedCluster node = EmbeddedCluster.bootstrapped(directory)) {
             enableAuth(node);
             for (String endpoint :
                     new String[] {"etcdserverpb.Maintenance/Snapshot", "POST /v3/auth/user/list"}) {
-                assertTrue(node.client().call(endpoint, "", RoleCluster.basic("root", "pw")).ok());
+                assertTrue(
+                        node.client("pd1").call(endpoint, "", TestRoles.basic("root", "pw")).ok());
                 String refusal =
-                        node.client().call(endpoint, "", RoleCluster.basic("root", "no")).text();
+                        node.client("pd1").call(endpoint, "", TestRoles.basic("root", "no")).text();
                 assertTrue(refusal.contains("etcdserver: authentication failed"), refusal);
             }
             assertTrue(
-                    node.client()
-                            .call("GET /pd/api/v1/stores", "", RoleCluster.basic("root", "no"))
+                    node.client("pd1")
+                            .call("GET /pd/api/v1/stores", "", TestRoles.basic("root", "no"))
                             .ok());
         }
     }

@@ -18,12 +18,12 @@ final class RoleTwins {
             Pattern.compile("([*=<]) (?:([\\w ]*): )?(.*?)(?: <- (.*))?");
     private static final List<String> CERTIFICATES = List.of("reader", "store", "operator", "pd3");
 
-    private final RoleCluster cluster;
+    private final TestRoles roles;
     private final String leader;
 
-    RoleTwins(RoleCluster cluster) {
-        this.cluster = cluster;
-        this.leader = cluster.leader();
+    RoleTwins(TestRoles roles) {
+        this.roles = roles;
+        this.leader = roles.cluster().awaitLeader();
     }
 
     /** Returns a description of each request that allows other roles than the table says. */
@@ -40,9 +40,8 @@ final class RoleTwins {
             }
             Row listed =
                     new Row("", "", parts.group(3), parts.group(4) == null ? "" : parts.group(4));
-            for (Row row :
-                    GuardRows.withGateway(listed, cluster.withCertificate(leader, "admin"))) {
-                for (String node : List.of(leader, RoleCluster.other(leader), "proxy")) {
+            for (Row row : GuardRows.withGateway(listed, roles.withCertificate(leader, "admin"))) {
+                for (String node : List.of(leader, TestRoles.other(leader), "proxy")) {
                     Map<String, String> responses = allowed(node, row);
                     Set<String> allowed = responses.keySet();
                     boolean same = allowed.equals(expected);
@@ -58,9 +57,10 @@ final class RoleTwins {
     /** Returns the response to each certificate that is not denied. */
     private Map<String, String> allowed(String node, Row row) {
         Map<String, String> allowed = new TreeMap<>();
-        Map<String, String> forwarded = Map.of("pd-forwarded-host", cluster.url(leader));
+        Map<String, String> forwarded =
+                Map.of("pd-forwarded-host", roles.cluster().clientUrl(leader));
         for (String name : CERTIFICATES) {
-            ApiClient client = cluster.withCertificate(node, name);
+            ApiClient client = roles.withCertificate(node, name);
             String text = client.call(row.target(), row.request(), forwarded).text();
             if (!text.matches(
                     "(?s)(403|PERMISSION_DENIED) .*permission denied: cert:" + name + ".*")) {
@@ -71,12 +71,12 @@ final class RoleTwins {
     }
 
     private List<String> lines() throws IOException {
-        ApiClient admin = cluster.withCertificate(leader, "admin");
+        ApiClient admin = roles.withCertificate(leader, "admin");
         String root = "/pd/" + admin.require("pdpb.PD/GetMembers", "").field("cluster_id");
         String lease =
                 admin.require("etcdserverpb.KV/Range", "key: '" + root + "/leader'").field("lease");
         String member =
-                cluster.withCertificate("pd1", "admin")
+                roles.withCertificate("pd1", "admin")
                         .require("etcdserverpb.Maintenance/Status", "")
                         .field("member_id");
         try (InputStream table = RoleTwins.class.getResourceAsStream("role-twins.txt")) {

@@ -3,8 +3,8 @@ package org.pdtoolkit.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.server.RoleCluster.PASSWORD;
-import static org.pdtoolkit.server.RoleCluster.basic;
+import static org.pdtoolkit.server.TestRoles.PASSWORD;
+import static org.pdtoolkit.server.TestRoles.basic;
 
 import java.io.IOException;
 import java.net.URI;
@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -54,31 +54,28 @@ class RolesTest {
     private static final String KV = "etcdserverpb.KV/";
     private static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
 
-    private static RoleCluster cluster;
+    private static TestRoles roles;
+    @AutoClose private static EmbeddedCluster cluster;
 
     private String leader;
     private String follower;
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = new RoleCluster(directory, true);
-        cluster.start();
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
+        roles = new TestRoles(directory, true);
+        cluster = roles.cluster();
+        roles.start();
     }
 
     @BeforeEach
     void findLeader() {
-        leader = cluster.leader();
-        follower = RoleCluster.other(leader);
+        leader = cluster.awaitLeader();
+        follower = TestRoles.other(leader);
     }
 
     @AfterEach
     void restoreRoles() {
-        cluster.members().forEach(member -> cluster.reload(member, cluster.grants()));
+        cluster.running().forEach(member -> roles.reload(member, roles.grants()));
     }
 
     private static void assertDenied(String expected, Response response) {
@@ -87,7 +84,7 @@ class RolesTest {
     }
 
     private Map<String, String> viaLeader(String header, String value) {
-        return Map.of("pd-forwarded-host", cluster.url(leader), header, value);
+        return Map.of("pd-forwarded-host", cluster.clientUrl(leader), header, value);
     }
 
     /** Waits for an audit record that has all these fields, and returns the whole log. */
@@ -107,7 +104,7 @@ class RolesTest {
     @Test
     @Order(1)
     void theAuditLogNamesTheOriginalCallerAndHoldsNoSecrets() {
-        cluster.withPassword("proxy", "admin")
+        roles.withPassword("proxy", "admin")
                 .require(AUTH + "UserAdd", "name: 'dave' password: 'TOPSECRET'");
         awaitRecord(
                 Map.of(
@@ -119,7 +116,7 @@ class RolesTest {
                         "via", "127.0.0.1 proxy",
                         "body", "name: \"dave\"",
                         "status", 200L));
-        ApiClient admin = cluster.withCertificate(follower, "admin");
+        ApiClient admin = roles.withCertificate(follower, "admin");
         admin.require(
                 "POST /v3/auth/user/changepw", "{\"name\":\"dave\",\"password\":\"TOPSECRET\"}");
         awaitRecord(Map.of("target", "/" + AUTH + "UserChangePassword", "certificate", "admin"));
@@ -128,10 +125,10 @@ class RolesTest {
         assertFalse(admin.call("etcdserverpb.Cluster/MemberRemove", "ID: 5").ok());
         awaitRecord(Map.of("body", "ID: 5", "status", 0L));
         awaitRecord(Map.of("body", "ID: 5", "status", 404L));
-        cluster.withPassword(follower, "operator").require("DELETE /pd/api/v1/operators", "");
+        roles.withPassword(follower, "operator").require("DELETE /pd/api/v1/operators", "");
         awaitRecord(Map.of("etcd_user", "operator", "via", "127.0.0.1 " + follower));
 
-        ApiClient reader = cluster.withCertificate(leader, "reader");
+        ApiClient reader = roles.withCertificate(leader, "reader");
         for (int i = 0; i < 5; i++) {
             assertFalse(reader.call(AUTH + "UserAdd", "name: 'x' password: 'TOPSECRET'").ok());
         }
@@ -152,10 +149,10 @@ class RolesTest {
         String value =
                 "{\"ip\":\"h\",\"sink-uri\":\"mysql://u:hunter2@h\""
                         + ",\"error\":{\"state\":\"hunter2\"},\"state\":\"stopped\"}";
-        ApiClient reader = cluster.withCertificate(follower, "reader");
+        ApiClient reader = roles.withCertificate(follower, "reader");
         String list = "GET /pd/api/v1/component-records?prefix=";
         for (String prefix : List.of("/topology/tidb/", "/tidb/cdc/", "/tidb/br-stream/info/")) {
-            cluster.withCertificate(leader, "admin")
+            roles.withCertificate(leader, "admin")
                     .require(
                             KV + "Put",
                             "key: '" + prefix + "a/b/changefeed/info/c' value: '" + value + "'");
@@ -172,29 +169,27 @@ class RolesTest {
     @Test
     void thePeerPortFollowsTheRolesWithoutARestart() {
         assertEquals(List.of("pd3", "proxy"), acceptedByPeerPort());
-        cluster.reload(
-                "pd1",
-                cluster.grants().stream().map(flag -> flag.replace(",cert:pd3", "")).toList());
+        roles.reload(
+                "pd1", roles.grants().stream().map(flag -> flag.replace(",cert:pd3", "")).toList());
         assertEquals(List.of("proxy"), acceptedByPeerPort());
-        cluster.reload("pd1", List.of());
+        roles.reload("pd1", List.of());
         assertEquals(List.of("pd3", "proxy", "reader", "store", "stranger"), acceptedByPeerPort());
     }
 
     @Test
     void theCertificateCheckKnowsTheLimitOfThePeerPort() throws Exception {
         assertTrue(checkCertificate("peer", "pd3").contains("\"\""));
-        cluster.reload(
-                "pd1",
-                cluster.grants().stream().map(flag -> flag.replace(",cert:pd3", "")).toList());
+        roles.reload(
+                "pd1", roles.grants().stream().map(flag -> flag.replace(",cert:pd3", "")).toList());
         assertTrue(checkCertificate("peer", "pd3").contains("role-member"));
         assertTrue(checkCertificate("client", "pd3").contains("\"\""));
     }
 
     private static String checkCertificate(String use, String name) throws Exception {
         byte[] der =
-                PemFile.read(cluster.files(name).certificate()).certificates().get(0).getEncoded();
+                PemFile.read(roles.files(name).certificate()).certificates().get(0).getEncoded();
         String chain = Base64.getUrlEncoder().withoutPadding().encodeToString(der);
-        return cluster.withCertificate("pd1", "admin")
+        return roles.withCertificate("pd1", "admin")
                 .call("GET /pd/api/v1/admin/certificates/check?chain=" + use + "." + chain, "")
                 .text();
     }
@@ -204,8 +199,8 @@ class RolesTest {
         for (String name : List.of("pd3", "proxy", "reader", "store", "stranger")) {
             try {
                 PeerHttpClient.members(
-                        URI.create(cluster.url("pd1-peer")),
-                        TlsContexts.jdkClient(cluster.files(name)).getSocketFactory(),
+                        URI.create(cluster.peerUrl("pd1")),
+                        TlsContexts.jdkClient(roles.files(name)).getSocketFactory(),
                         Await.MILLIS);
                 accepted.add(name);
             } catch (IOException refused) {
@@ -217,15 +212,15 @@ class RolesTest {
 
     @Test
     void administrativeCallsAreAuditedWhileRolesAreOff() {
-        cluster.reload(leader, List.of());
-        cluster.withCertificate(leader, "stranger").require(AUTH + "RoleAdd", "name: 'off'");
+        roles.reload(leader, List.of());
+        roles.withCertificate(leader, "stranger").require(AUTH + "RoleAdd", "name: 'off'");
         awaitRecord(Map.of("certificate", "stranger", "body", "name: \"off\"", "status", 200L));
     }
 
     @Test
     void aClientCannotClaimAnIdentityWithAHeader() {
         for (String node : List.of(leader, follower, "proxy")) {
-            ApiClient reader = cluster.withCertificate(node, "reader");
+            ApiClient reader = roles.withCertificate(node, "reader");
             for (String header :
                     List.of(
                             "pd-forwarded-chain",
@@ -245,13 +240,13 @@ class RolesTest {
             Map<String, String> hopByHop = Map.of("Connection", "pd-forwarded-chain");
             assertDenied(
                     "cert:stranger has no role",
-                    cluster.withCertificate(node, "stranger").call(STORES, "", hopByHop));
+                    roles.withCertificate(node, "stranger").call(STORES, "", hopByHop));
         }
     }
 
     @Test
     void everySpellingOfAPathNeedsTheSameRole() {
-        ApiClient reader = cluster.withCertificate(leader, "reader");
+        ApiClient reader = roles.withCertificate(leader, "reader");
         for (String endpoint :
                 List.of(
                         "DELETE /pd/api/v1/%73tore/99",
@@ -262,14 +257,14 @@ class RolesTest {
         }
         assertDenied("404", reader.call("GET /pd/api/v1/none", ""));
         assertDenied(
-                "403", cluster.withCertificate(leader, "stranger").call("GET /pd/api/v1/none", ""));
+                "403", roles.withCertificate(leader, "stranger").call("GET /pd/api/v1/none", ""));
     }
 
     @Test
     void theLeaderJudgesTheOriginalCallerEvenIfTheFollowerHasNoRoles() {
         cluster.eventually("etcdserverpb.Lease/LeaseGrant", "ID: 9 TTL: 600");
-        cluster.reload(follower, List.of());
-        Map<String, String> headers = Map.of("pd-forwarded-host", cluster.url(leader));
+        roles.reload(follower, List.of());
+        Map<String, String> headers = Map.of("pd-forwarded-host", cluster.clientUrl(leader));
         for (Map.Entry<String, String> call :
                 Map.of(
                                 STORES,
@@ -288,12 +283,12 @@ class RolesTest {
             String endpoint = call.getKey();
             assertDenied(
                     "cert:stranger has no role",
-                    cluster.withCertificate(follower, "stranger")
+                    roles.withCertificate(follower, "stranger")
                             .call(endpoint, call.getValue(), headers));
             for (ApiClient store :
                     List.of(
-                            cluster.withCertificate(follower, "store"),
-                            cluster.withPassword(follower, "store"))) {
+                            roles.withCertificate(follower, "store"),
+                            roles.withPassword(follower, "store"))) {
                 Await.until(endpoint, () -> store.call(endpoint, call.getValue(), headers).ok());
             }
         }
@@ -301,17 +296,17 @@ class RolesTest {
 
     @Test
     void aRouteThatTakesAnyMethodHasItsRoleForEachOfThem() {
-        cluster.withCertificate(leader, "reader").require("POST /metrics", "");
-        assertDenied("403", cluster.withCertificate(leader, "stranger").call("POST /metrics", ""));
-        assertDenied("405", cluster.withCertificate(leader, "stranger").call("POST /livez", ""));
+        roles.withCertificate(leader, "reader").require("POST /metrics", "");
+        assertDenied("403", roles.withCertificate(leader, "stranger").call("POST /metrics", ""));
+        assertDenied("405", roles.withCertificate(leader, "stranger").call("POST /livez", ""));
     }
 
     /** etcd's services are left out, because they do not know the PD leader. */
     @Test
     void aFollowerServesExactlyTheLocalCallsAndForwardsTheOthersForAProxy() throws IOException {
-        ApiClient client = cluster.withCertificate(follower, "admin");
+        ApiClient client = roles.withCertificate(follower, "admin");
         // The certificate of the proxy, and the headers that it sends.
-        ApiClient proxy = cluster.withCertificate(follower, "proxy");
+        ApiClient proxy = roles.withCertificate(follower, "proxy");
         Map<String, String> proxied = viaLeader("pd-forwarded-chain", "admin@127.0.0.1");
         Pattern refusal = Pattern.compile("not leader|NOT_BOOTSTRAPPED");
         // The example of MetaStorage/Watch waits for this key.
@@ -342,17 +337,17 @@ class RolesTest {
     void aProxyWithoutItsRoleLendsNoOtherRoleToItsClients() {
         List<String> grants =
                 List.of("--role-admin=cert:admin,cert:proxy", "--role-member=cert:pd1,cert:pd2");
-        cluster.members().forEach(member -> cluster.reload(member, grants));
+        cluster.running().forEach(member -> roles.reload(member, grants));
         for (String endpoint : List.of(STORES, ALLOC_ID)) {
             assertDenied(
                     "cert:proxy forwarded this request, which needs role member or proxy",
-                    cluster.withCertificate("proxy", "stranger").call(endpoint, ""));
+                    roles.withCertificate("proxy", "stranger").call(endpoint, ""));
         }
     }
 
     @Test
     void onlyAdminWritesPdKeys() throws IOException {
-        ApiClient store = cluster.withCertificate(leader, "store");
+        ApiClient store = roles.withCertificate(leader, "store");
         String put = "request_put { key: '/pd/x' }";
         String key = "leader { name: 'e' key: '/pd/x' rev: 1 lease: 7 }";
         for (List<String> call :
@@ -387,15 +382,15 @@ class RolesTest {
 
     @Test
     void aRoleGetsTheSameResultForOneActionOnEveryApi() throws IOException {
-        assertEquals("", String.join("\n", new RoleTwins(cluster).mismatches()));
+        assertEquals("", String.join("\n", new RoleTwins(roles).mismatches()));
     }
 
     /** Cancelling the forwarded call closes it on another thread, which races with the denial. */
     @Test
     void aRequestDeniedWhileItIsForwardedReturnsTheDenial() {
-        Map<String, String> forwarded = Map.of("pd-forwarded-host", cluster.url(leader));
+        Map<String, String> forwarded = Map.of("pd-forwarded-host", cluster.clientUrl(leader));
         for (String node : List.of(follower, "proxy")) {
-            ApiClient store = cluster.withCertificate(node, "store");
+            ApiClient store = roles.withCertificate(node, "store");
             for (int i = 0; i < 100; i++) {
                 assertDenied(
                         "needs role admin",
@@ -407,7 +402,7 @@ class RolesTest {
     @Test
     void aBodyOfTheWrongTypeIsABadRequestAlsoIfItIsAudited() {
         Response response =
-                cluster.withCertificate(follower, "admin")
+                roles.withCertificate(follower, "admin")
                         .call("POST /pd/api/v1/admin/peers", "{\"1\":[]}");
         assertTrue(response.text().matches("(?s)400 .*cannot unmarshal array.*"), response.text());
     }
@@ -416,11 +411,11 @@ class RolesTest {
     void onlyAnOperatorFindsAuditRecordsInTheLogFile() throws IOException {
         String start = "[2026/01/02 03:04:05.000 +00:00] [INFO] [Any.java:1] ";
         Files.write(
-                cluster.logFile(leader),
+                roles.logFile(leader),
                 List.of(start + "[\"audit: {SECRET}\"]", start + "[\"elected\"]"));
         for (String role : List.of("store", "operator")) {
             String found =
-                    cluster.withCertificate(leader, role)
+                    roles.withCertificate(leader, role)
                             .require("diagnosticspb.Diagnostics/search_log", "")
                             .text();
             assertTrue(found.contains("elected"), found);
@@ -442,7 +437,7 @@ class RolesTest {
                         Stream.of("resource_manager.ResourceManager/AcquireTokenBuckets"))
                 .forEach(rpc ->
                         assertTrue(Role.STORE.satisfies(EndpointTable.ofRpc(rpc).roles()), rpc));
-        ApiClient store = cluster.withCertificate(leader, "store");
+        ApiClient store = roles.withCertificate(leader, "store");
         String meta = "meta_storagepb.MetaStorage/";
         store.require(meta + "Get", "key: 'resource_group/settings' range_end: 'resource_group/t'");
         store.require(meta + "Get", "key: 'resource_group/controller'");
@@ -453,11 +448,11 @@ class RolesTest {
 
     @Test
     void aChangedPasswordOrDeletedUserTakesEffectAtOnce() {
-        List<String> grants = new ArrayList<>(cluster.grants());
+        List<String> grants = new ArrayList<>(roles.grants());
         grants.replaceAll(flag -> flag.startsWith("--role-store") ? flag + ",user:eve" : flag);
-        cluster.reload(leader, grants);
-        ApiClient admin = cluster.withCertificate(leader, "admin");
-        ApiClient eve = cluster.withCertificate(leader, "stranger");
+        roles.reload(leader, grants);
+        ApiClient admin = roles.withCertificate(leader, "admin");
+        ApiClient eve = roles.withCertificate(leader, "stranger");
         admin.require(AUTH + "UserAdd", "name: 'eve' password: 'one'");
         // The first call waits for bcrypt, so its stream starts after its headers were read.
         assertTrue(eve.call("pdpb.PD/Tso", "count: 1", basic("eve", "one")).ok());
@@ -479,7 +474,7 @@ class RolesTest {
 
     @Test
     void etcdPermissionsApplyInAdditionToRoles() {
-        ApiClient admin = cluster.withCertificate(leader, "admin");
+        ApiClient admin = roles.withCertificate(leader, "admin");
         admin.require(AUTH + "UserAdd", "name: 'root' password: 'pw'");
         admin.require(AUTH + "RoleAdd", "name: 'app'");
         admin.require(
@@ -490,23 +485,22 @@ class RolesTest {
         }
         admin.require(AUTH + "AuthEnable", "");
         try {
-            cluster.withCertificate(follower, "admin").require(AUTH + "UserList", "");
+            roles.withCertificate(follower, "admin").require(AUTH + "UserList", "");
             for (String node : List.of(leader, "proxy")) {
                 for (ApiClient store :
                         List.of(
-                                cluster.withCertificate(node, "store"),
-                                cluster.withPassword(node, "store"))) {
+                                roles.withCertificate(node, "store"),
+                                roles.withPassword(node, "store"))) {
                     store.require(KV + "Put", "key: 'a'");
                     assertDenied(
                             "etcdserver: permission denied", store.call(KV + "Put", "key: 'b'"));
                 }
                 assertDenied(
                         "needs role admin",
-                        cluster.withPassword(node, "operator").call(AUTH + "UserList", ""));
-                cluster.withPassword(node, "admin")
-                        .require("etcdserverpb.Maintenance/Snapshot", "");
+                        roles.withPassword(node, "operator").call(AUTH + "UserList", ""));
+                roles.withPassword(node, "admin").require("etcdserverpb.Maintenance/Snapshot", "");
             }
-            ApiClient client = cluster.withCertificate(follower, "stranger");
+            ApiClient client = roles.withCertificate(follower, "stranger");
             String login = "name: 'reader' password: '" + PASSWORD + "'";
             String token = client.require(AUTH + "Authenticate", login).field("token");
             Await.until(
@@ -525,16 +519,15 @@ class RolesTest {
 
     @Test
     void aReloadThatLeavesNoAdminIsIgnored() {
-        cluster.reload(
-                leader, List.of("--role-admin=user:typo", "--role-member=cert:pd1,cert:pd2"));
-        cluster.withCertificate(leader, "admin").require(AUTH + "UserList", "");
+        roles.reload(leader, List.of("--role-admin=user:typo", "--role-member=cert:pd1,cert:pd2"));
+        roles.withCertificate(leader, "admin").require(AUTH + "UserList", "");
     }
 
     /** Returns a configuration file in which the stranger is a reader. */
     private static String strangerReads() {
-        List<String> grants = new ArrayList<>(cluster.grants());
+        List<String> grants = new ArrayList<>(roles.grants());
         grants.replaceAll(flag -> flag.contains("-reader") ? flag + ",cert:stranger" : flag);
-        return RoleCluster.toml(grants);
+        return TestRoles.toml(grants);
     }
 
     private static List<?> list(Response response, String field) {
@@ -546,8 +539,8 @@ class RolesTest {
 
     @Test
     void anAdminReloadsOneMemberAndLearnsWhatChanged() {
-        ApiClient admin = cluster.withCertificate(follower, "admin");
-        ApiClient stranger = cluster.withCertificate(follower, "stranger");
+        ApiClient admin = roles.withCertificate(follower, "admin");
+        ApiClient stranger = roles.withCertificate(follower, "stranger");
         String status = "GET /pd/api/v1/status";
         String preview = RELOAD.replace("POST", "GET");
         cluster.write(follower, "snapshot-count = 12345\n" + strangerReads());
@@ -555,7 +548,7 @@ class RolesTest {
         for (String request : List.of(RELOAD, preview)) {
             assertDenied(
                     "needs role admin",
-                    cluster.withCertificate(follower, "operator").call(request, ""));
+                    roles.withCertificate(follower, "operator").call(request, ""));
         }
 
         assertEquals(List.of("role-reader"), list(admin.require(preview, ""), "applied"));
@@ -565,7 +558,7 @@ class RolesTest {
         assertEquals(List.of("role-reader"), list(reloaded, "applied"));
         assertEquals(List.of("snapshot-count"), list(reloaded, "needs_restart"));
         stranger.require(status, "");
-        assertDenied("has no role", cluster.withCertificate(leader, "stranger").call(status, ""));
+        assertDenied("has no role", roles.withCertificate(leader, "stranger").call(status, ""));
         assertEquals(List.of(), list(admin.require(RELOAD, ""), "applied"));
         awaitRecord(
                 Map.of("target", "/pd/api/v1/admin/reload", "member", follower, "status", 200L));
@@ -578,7 +571,7 @@ class RolesTest {
     void aRejectedReloadAppliesNothing() {
         String level = Logging.level();
         String log = "[log]\nlevel = \"fatal\"\n";
-        ApiClient admin = cluster.withCertificate(leader, "admin");
+        ApiClient admin = roles.withCertificate(leader, "admin");
         Map.of(
                         "snapshot-count = \"many\"\n" + log + strangerReads(),
                         "snapshot-count",
@@ -596,15 +589,15 @@ class RolesTest {
                     assertEquals(level, Logging.level());
                     assertDenied(
                             "has no role",
-                            cluster.withCertificate(leader, "stranger").call(STORES, ""));
+                            roles.withCertificate(leader, "stranger").call(STORES, ""));
                 });
     }
 
     @Test
     void aReloadedCertificateIsPresentedAtOnce() throws IOException {
-        ApiClient admin = cluster.withCertificate(follower, "admin");
-        TlsFiles own = cluster.files(follower);
-        TlsFiles other = cluster.files("pd3");
+        ApiClient admin = roles.withCertificate(follower, "admin");
+        TlsFiles own = roles.files(follower);
+        TlsFiles other = roles.files("pd3");
         byte[] certificate = Files.readAllBytes(own.certificate());
         byte[] key = Files.readAllBytes(own.key());
         try {
@@ -622,8 +615,8 @@ class RolesTest {
     }
 
     private static String presentedName(String member) throws IOException {
-        SSLSocketFactory sockets = TlsContexts.jdkClient(cluster.files("admin")).getSocketFactory();
-        URI url = URI.create(cluster.url(member));
+        SSLSocketFactory sockets = TlsContexts.jdkClient(roles.files("admin")).getSocketFactory();
+        URI url = URI.create(cluster.clientUrl(member));
         try (SSLSocket socket = (SSLSocket) sockets.createSocket(url.getHost(), url.getPort())) {
             socket.startHandshake();
             return CommonName.ofPeer(socket.getSession());
@@ -632,16 +625,16 @@ class RolesTest {
 
     @Test
     void aProxyFindsTheMemberThatAReloadNames() {
-        ApiClient proxy = cluster.withCertificate("proxy", "admin");
+        ApiClient proxy = roles.withCertificate("proxy", "admin");
         for (String member : List.of(leader, follower)) {
             String id =
-                    cluster.withCertificate(member, "admin")
+                    roles.withCertificate(member, "admin")
                             .require("etcdserverpb.Maintenance/Status", "")
                             .field("member_id");
             cluster.write(member, strangerReads());
             Response response = proxy.call(RELOAD, "", Map.of("PD-Member-ID", id));
             assertEquals(List.of("role-reader"), list(response, "applied"));
-            cluster.withCertificate(member, "stranger").require("GET /pd/api/v1/status", "");
+            roles.withCertificate(member, "stranger").require("GET /pd/api/v1/status", "");
         }
         assertDenied("421 ", proxy.call(RELOAD, "", Map.of("PD-Member-ID", "1")));
     }
@@ -649,11 +642,9 @@ class RolesTest {
     @Test
     @Order(Integer.MAX_VALUE - 1)
     void aMemberJoinsAndSyncsRegions() {
-        cluster.startMember(
-                "pd3",
-                Stream.concat(cluster.grants().stream(), Stream.of("--join=" + cluster.url(leader)))
-                        .toList());
-        ApiClient reader = cluster.withCertificate("pd3", "reader");
+        cluster.write("pd3", TestRoles.toml(roles.grants()));
+        cluster.start("pd3", "--join=" + cluster.clientUrl(leader));
+        ApiClient reader = roles.withCertificate("pd3", "reader");
         Map<String, String> local = Map.of("pd-allow-follower-handle", "true");
         Await.until(
                 "the region at the new member",
@@ -670,22 +661,22 @@ class RolesTest {
     @Test
     @Order(Integer.MAX_VALUE)
     void callersAreIdentifiedWithoutAQuorum() {
-        cluster.members().stream().filter(name -> !name.equals("pd1")).forEach(cluster::stopMember);
-        ApiClient stranger = cluster.withCertificate("pd1", "stranger");
+        cluster.running().stream().filter(name -> !name.equals("pd1")).forEach(cluster::stop);
+        ApiClient stranger = roles.withCertificate("pd1", "stranger");
         stranger.require("GET /livez", "");
         stranger.require("GET /pd/api/v1/health", "");
         assertDenied("403", stranger.call("GET /metrics", ""));
         for (ApiClient reader :
                 List.of(
-                        cluster.withCertificate("pd1", "reader"),
-                        cluster.withPassword("pd1", "reader"))) {
+                        roles.withCertificate("pd1", "reader"),
+                        roles.withPassword("pd1", "reader"))) {
             reader.require("GET /metrics", "");
             reader.require("GET /pd/api/v1/status", "");
             reader.require("etcdserverpb.Maintenance/Status", "");
             reader.require("POST /v3/cluster/member/list", "{}");
         }
         cluster.write("pd1", strangerReads());
-        cluster.withPassword("pd1", "admin").require(RELOAD, "");
+        roles.withPassword("pd1", "admin").require(RELOAD, "");
         stranger.require("GET /metrics", "");
     }
 }

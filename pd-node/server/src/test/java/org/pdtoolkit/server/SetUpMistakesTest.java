@@ -106,12 +106,12 @@ class SetUpMistakesTest {
 
     /** A node serves without its history, and loses none of it if the mode is corrected. */
     private static void history(Path data) throws IOException {
-        try (SingleNode node = new SingleNode(data, "file")) {
+        try (EmbeddedCluster node = EmbeddedCluster.single(data)) {
             Await.until("a recorded start", () -> !HistoryDataTest.starts(node).isEmpty());
         }
         Path history = data.resolve("history");
         Files.setPosixFilePermissions(history, PosixFilePermissions.fromString(NONE));
-        try (SingleNode node = new SingleNode(data, "file")) {
+        try (EmbeddedCluster node = EmbeddedCluster.single(data)) {
             assertEquals(List.of(), HistoryDataTest.starts(node));
             Files.setPosixFilePermissions(history, PosixFilePermissions.fromString("rwx------"));
             Await.until("a recorded start", () -> !HistoryDataTest.starts(node).isEmpty());
@@ -120,7 +120,7 @@ class SetUpMistakesTest {
     }
 
     private static void dataDirectory(Path data, String backend) throws IOException {
-        try (SingleNode node = new SingleNode(data, backend)) {
+        try (EmbeddedCluster node = EmbeddedCluster.single(data, "--storage=" + backend)) {
             node.get("/pd/api/v1/leader");
         }
         try (Storage storage = StorageChoice.of(backend).open(data)) {
@@ -205,7 +205,7 @@ class SetUpMistakesTest {
                         "--data-dir=" + data,
                         "--initial-cluster=other=http://127.0.0.1:1");
         assertTrue(check.contains("couldn't find local name"), check);
-        try (SingleNode node = new SingleNode(data, backend)) {
+        try (EmbeddedCluster node = EmbeddedCluster.single(data, "--storage=" + backend)) {
             node.get("/pd/api/v1/leader");
         }
         Path export = folder.resolve("volume.export");
@@ -325,8 +325,7 @@ class SetUpMistakesTest {
             "--client-urls=http://127.0.0.1:" + Ports.free(1),
             "--peer-urls=http://127.0.0.1:" + Ports.free(1)
         };
-        LoadResult loaded = ConfigLoader.load(flags, Map.of());
-        return assertInstanceOf(LoadResult.Start.class, loaded, loaded::toString).config();
+        return EmbeddedCluster.load(List.of(flags));
     }
 
     private static String start(Path data, String backend) {

@@ -4,6 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.pdtoolkit.server.Repairs.assertRejoins;
+import static org.pdtoolkit.server.Repairs.member;
+import static org.pdtoolkit.server.Repairs.members;
+import static org.pdtoolkit.server.Repairs.put;
+import static org.pdtoolkit.server.Repairs.repair;
+import static org.pdtoolkit.server.Repairs.startCluster;
 
 import io.grpc.Metadata;
 import io.netty.pkitesting.CertificateBuilder;
@@ -19,6 +25,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +37,7 @@ import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.member.start.NodeStartException;
 import org.pdtoolkit.member.start.RepairState;
 import org.pdtoolkit.net.support.Certificates;
+import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.storage.StorageException;
 import org.pdtoolkit.tools.storage.StorageCommand;
 import org.pdtoolkit.tools.storage.Tool;
@@ -55,12 +63,11 @@ class StorageRepairTest {
     @ParameterizedTest
     @ValueSource(strings = {"file", "h2"})
     void repairsDamageInEveryKindOfFileAndKeepsTheOldData(String backend) throws IOException {
-        try (RepairCluster cluster =
-                new RepairCluster(folder, "http", "storage = '" + backend + "'")) {
-            Path data = cluster.data("pd3");
+        try (EmbeddedCluster cluster = startCluster(folder, "--storage=" + backend)) {
+            Path data = cluster.dataDir("pd3");
             for (String part : List.of("log", "state", "FORMAT")) {
-                cluster.put(part);
-                long oldId = cluster.member("pd3").getID();
+                put(cluster, part);
+                long oldId = member(cluster, "pd3").getID();
                 cluster.stop("pd3");
                 damage(data, part);
                 Tool.Result verified = Tool.run("verify", data);
@@ -72,13 +79,13 @@ class StorageRepairTest {
                 Map<String, Bytes> damaged = files(data);
                 Path history = Files.createDirectories(data.resolve("history/1"));
 
-                Tool.Result repaired = cluster.repair("pd3");
+                Tool.Result repaired = repair(cluster, "pd3");
                 assertOutcome(0, "repaired", repaired);
                 assertTrue(Files.exists(history), "the event history stays in place");
                 Path aside = Path.of(repaired.out().replaceAll("(?s).*may delete ", "").strip());
                 assertEquals(damaged, files(aside));
-                assertOutcome(0, "nothing was changed", cluster.repair("pd3"));
-                cluster.assertRejoins("pd3", oldId, false, part);
+                assertOutcome(0, "nothing was changed", repair(cluster, "pd3"));
+                assertRejoins(cluster, "pd3", oldId, false, part);
             }
         }
     }
@@ -88,56 +95,56 @@ class StorageRepairTest {
      */
     @Test
     void keepsAWriteThatOnlyTheDamagedMemberAndOneOtherAcknowledged() throws IOException {
-        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
-            long oldId = cluster.member("pd3").getID();
+        try (EmbeddedCluster cluster = startCluster(folder)) {
+            long oldId = member(cluster, "pd3").getID();
             cluster.stop("pd2");
-            cluster.put("acknowledged");
+            put(cluster, "acknowledged");
             cluster.stop("pd3");
             cluster.stop("pd1");
-            damage(cluster.data("pd3"), "log");
+            damage(cluster.dataDir("pd3"), "log");
             cluster.start("pd2");
-            Map<String, Bytes> before = files(cluster.data("pd3"));
+            Map<String, Bytes> before = files(cluster.dataDir("pd3"));
 
-            assertOutcome(5, "pdctl recover", cluster.repair("pd3"));
-            assertEquals(before, files(cluster.data("pd3")));
+            assertOutcome(5, "pdctl recover", repair(cluster, "pd3"));
+            assertEquals(before, files(cluster.dataDir("pd3")));
 
             cluster.start("pd1");
-            assertEquals(oldId, cluster.member("pd3").getID());
-            assertOutcome(0, "repaired", cluster.repair("pd3"));
-            cluster.assertRejoins("pd3", oldId, false, "acknowledged");
+            assertEquals(oldId, member(cluster, "pd3").getID());
+            assertOutcome(0, "repaired", repair(cluster, "pd3"));
+            assertRejoins(cluster, "pd3", oldId, false, "acknowledged");
         }
     }
 
     /** With no peer to ask, the start writes the initial entries, so the directory looks intact. */
     @Test
     void repairsAWipedMemberThatStartedAlone() throws IOException {
-        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
-            cluster.put("key");
-            long oldId = cluster.member("pd3").getID();
-            RepairCluster.NAMES.forEach(cluster::stop);
-            Files.move(cluster.data("pd3"), folder.resolve("lost"));
+        try (EmbeddedCluster cluster = startCluster(folder)) {
+            put(cluster, "key");
+            long oldId = member(cluster, "pd3").getID();
+            Repairs.NAMES.forEach(cluster::stop);
+            Files.move(cluster.dataDir("pd3"), folder.resolve("lost"));
             cluster.start("pd3");
             cluster.stop("pd3");
             cluster.start("pd1");
             cluster.start("pd2");
-            cluster.put("quorum");
+            put(cluster, "quorum");
 
-            assertOutcome(0, "repaired", cluster.repair("pd3"));
-            cluster.assertRejoins("pd3", oldId, false, "key");
+            assertOutcome(0, "repaired", repair(cluster, "pd3"));
+            assertRejoins(cluster, "pd3", oldId, false, "key");
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void continuesAfterAnInterruptionAtEachStepAndKeepsTheRole(boolean learner) throws IOException {
-        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
-            cluster.put("key");
+        try (EmbeddedCluster cluster = startCluster(folder)) {
+            put(cluster, "key");
             if (learner) {
                 makeLearner(cluster);
             }
-            Path data = cluster.data("pd3");
+            Path data = cluster.dataDir("pd3");
             for (String step : List.of("removed member", "moved the old data", "added this node")) {
-                long oldId = cluster.member("pd3").getID();
+                long oldId = member(cluster, "pd3").getID();
                 cluster.stop("pd3");
                 damage(data, "log");
                 Map<String, Bytes> damaged = files(data);
@@ -155,40 +162,40 @@ class StorageRepairTest {
                     Files.move(aside.resolve("state"), data.resolve("state"));
                 }
 
-                assertOutcome(0, "repaired", cluster.repair("pd3"));
+                assertOutcome(0, "repaired", repair(cluster, "pd3"));
                 Path aside = data.resolve(RepairState.read(data).orElseThrow().setAside());
                 assertEquals(damaged, files(aside));
-                cluster.assertRejoins("pd3", oldId, learner, "key");
+                assertRejoins(cluster, "pd3", oldId, learner, "key");
             }
         }
     }
 
     @Test
     void namesTheWayToRepairAMemberThatWasDamagedWhileItMoved() throws IOException {
-        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
-            cluster.put("key");
-            Member old = cluster.member("pd3");
+        try (EmbeddedCluster cluster = startCluster(folder)) {
+            put(cluster, "key");
+            Member old = member(cluster, "pd3");
             cluster.stop("pd3");
-            damage(cluster.data("pd3"), "log");
-            String url = TestNodes.url("http");
+            damage(cluster.dataDir("pd3"), "log");
+            String url = cluster.peerUrl("moved");
             Path file = cluster.file("pd3");
             Files.writeString(file, Files.readString(file).replace(old.getPeerURLs(0), url));
 
             assertOutcome(
-                    2, "'pdctl member update pd3 --peer-urls " + url + "'", cluster.repair("pd3"));
+                    2, "'pdctl member update pd3 --peer-urls " + url + "'", repair(cluster, "pd3"));
             MemberUpdateRequest update =
                     MemberUpdateRequest.newBuilder().setID(old.getID()).addPeerURLs(url).build();
-            cluster.call("pd1", to -> ClusterGrpc.newBlockingStub(to).memberUpdate(update));
-            assertOutcome(0, "repaired", cluster.repair("pd3"));
-            cluster.assertRejoins("pd3", old.getID(), false, "key");
+            cluster.rpc("pd1", to -> ClusterGrpc.newBlockingStub(to).memberUpdate(update));
+            assertOutcome(0, "repaired", repair(cluster, "pd3"));
+            assertRejoins(cluster, "pd3", old.getID(), false, "key");
         }
     }
 
     /** The directory is named by the second, which can repeat or be set back. */
     @Test
     void neverMixesTheOldDataWithThatOfAnEarlierRepair() throws IOException {
-        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
-            Path data = cluster.data("pd3");
+        try (EmbeddedCluster cluster = startCluster(folder)) {
+            Path data = cluster.dataDir("pd3");
             cluster.stop("pd3");
             Map<String, Bytes> before = files(data);
             Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
@@ -198,7 +205,7 @@ class StorageRepairTest {
                 Files.writeString(earlier.resolve("FORMAT"), "earlier");
             }
 
-            assertOutcome(0, "repaired", cluster.repair("pd3", "--force"));
+            assertOutcome(0, "repaired", repair(cluster, "pd3", "--force"));
 
             Path aside = data.resolve(RepairState.read(data).orElseThrow().setAside());
             assertEquals(before, files(aside));
@@ -206,23 +213,23 @@ class StorageRepairTest {
     }
 
     /** Replaces pd3 by a learner. */
-    private static void makeLearner(RepairCluster cluster) {
-        Member old = cluster.member("pd3");
+    private static void makeLearner(EmbeddedCluster cluster) {
+        Member old = member(cluster, "pd3");
         cluster.stop("pd3");
         MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(old.getID()).build();
-        cluster.call("pd1", to -> ClusterGrpc.newBlockingStub(to).memberRemove(remove));
+        cluster.rpc("pd1", to -> ClusterGrpc.newBlockingStub(to).memberRemove(remove));
         MemberAddRequest add =
                 MemberAddRequest.newBuilder()
                         .addAllPeerURLs(old.getPeerURLsList())
                         .setIsLearner(true)
                         .build();
-        cluster.call("pd1", to -> ClusterGrpc.newBlockingStub(to).memberAdd(add));
-        assertOutcome(0, "stays a learner", cluster.repair("pd3"));
-        cluster.assertRejoins("pd3", old.getID(), true, "key");
+        cluster.rpc("pd1", to -> ClusterGrpc.newBlockingStub(to).memberAdd(add));
+        assertOutcome(0, "stays a learner", repair(cluster, "pd3"));
+        assertRejoins(cluster, "pd3", old.getID(), true, "key");
     }
 
     /** Aborts a repair when it reports the step, before it records anything else. */
-    private static void interruptAfter(String step, RepairCluster cluster) {
+    private static void interruptAfter(String step, EmbeddedCluster cluster) {
         PrintStream steps =
                 new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8) {
                     @Override
@@ -233,25 +240,25 @@ class StorageRepairTest {
                     }
                 };
         String[] words = {
-            "repair", cluster.data("pd3").toString(), "--config=" + cluster.file("pd3")
+            "repair", cluster.dataDir("pd3").toString(), "--config=" + cluster.file("pd3")
         };
         assertEquals(1, StorageCommand.run(words, InputStream.nullInputStream(), steps, steps));
     }
 
     @Test
     void refusesToRemoveTheWrongMemberOrToMoveOtherFiles() throws IOException {
-        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
-            cluster.put("key");
-            List<Member> before = cluster.members();
-            Path data = cluster.data("pd3");
-            String pd1 = "--endpoints=" + cluster.config("pd1").clientUrls().get(0);
-            String asPd2 = "--peer-urls=" + cluster.config("pd2").peerUrls().get(0);
-            String asPd3 = "--peer-urls=" + cluster.config("pd3").peerUrls().get(0);
+        try (EmbeddedCluster cluster = startCluster(folder)) {
+            put(cluster, "key");
+            List<Member> before = members(cluster);
+            Path data = cluster.dataDir("pd3");
+            String pd1 = "--endpoints=" + cluster.clientUrl("pd1");
+            String asPd2 = "--peer-urls=" + cluster.peerUrl("pd2");
+            String asPd3 = "--peer-urls=" + cluster.peerUrl("pd3");
             Path empty = Files.createDirectory(folder.resolve("empty"));
-            assertOutcome(4, "in use", cluster.repair("pd3"));
+            assertOutcome(4, "in use", repair(cluster, "pd3"));
             assertOutcome(2, "is running", Tool.run("repair", empty, pd1, "--", asPd2));
             cluster.stop("pd3");
-            assertOutcome(0, "no damage found", cluster.repair("pd3"));
+            assertOutcome(0, "no damage found", repair(cluster, "pd3"));
             assertOutcome(
                     2,
                     "is for data-dir",
@@ -270,18 +277,18 @@ class StorageRepairTest {
                     Tool.run("repair", folder.resolve("typo"), pd1, "--", asPd3));
             assertOutcome(2, "no other member is known", Tool.run("repair", empty, "--", asPd3));
             assertOutcome(
-                    2, "force-new-cluster", cluster.repair("pd3", "--", "--force-new-cluster"));
-            assertOutcome(2, "invalid --endpoints", cluster.repair("pd3", "--endpoints=pd1"));
-            assertEquals(before, cluster.members());
+                    2, "force-new-cluster", repair(cluster, "pd3", "--", "--force-new-cluster"));
+            assertOutcome(2, "invalid --endpoints", repair(cluster, "pd3", "--endpoints=pd1"));
+            assertEquals(before, members(cluster));
 
-            long oldId = cluster.member("pd3").getID();
+            long oldId = member(cluster, "pd3").getID();
             // A user is accepted although etcd's authentication is off.
             Path password = Files.writeString(folder.resolve("password"), "secret\n");
             assertOutcome(
                     0,
                     "repaired",
-                    cluster.repair("pd3", "--force", "--user=any", "--password-file", password));
-            cluster.assertRejoins("pd3", oldId, false, "key");
+                    repair(cluster, "pd3", "--force", "--user=any", "--password-file", password));
+            assertRejoins(cluster, "pd3", oldId, false, "key");
         }
     }
 
@@ -294,52 +301,34 @@ class StorageRepairTest {
                         .subject("CN=node")
                         .addSanIpAddress("127.0.0.1")
                         .buildIssuedBy(authority);
-        String security =
-                "[security]\ncacert-path = '%s'\ncert-path = '%s'\nkey-path = '%s'"
-                        .formatted(
-                                Files.writeString(
-                                        folder.resolve("ca.pem"),
-                                        authority.getRootCertificatePEM()),
-                                Files.writeString(
-                                        folder.resolve("node.pem"), node.getCertificatePathPEM()),
-                                Files.writeString(
-                                        folder.resolve("node.key"), node.getPrivateKeyPEM()));
-        try (RepairCluster cluster = new RepairCluster(folder, "https", security)) {
-            cluster.put("key");
-            long oldId = cluster.member("pd3").getID();
+        TlsFiles tls = new Certificates(authority, node).files(folder, true);
+        String[] security = {
+            "--cacert=" + tls.authority().orElseThrow(),
+            "--cert=" + tls.certificate(),
+            "--key=" + tls.key()
+        };
+        try (EmbeddedCluster cluster = startCluster(folder, Optional.of(tls), security)) {
+            put(cluster, "key");
+            long oldId = member(cluster, "pd3").getID();
             enableAuthentication(cluster);
             cluster.stop("pd3");
-            Files.move(cluster.data("pd3"), folder.resolve("lost"));
+            Files.move(cluster.dataDir("pd3"), folder.resolve("lost"));
 
-            assertOutcome(5, "--user", cluster.repair("pd3"));
+            assertOutcome(5, "--user", repair(cluster, "pd3"));
             Path password = Files.writeString(folder.resolve("password"), "secret\n");
             Tool.Result repaired =
-                    cluster.repair("pd3", "--user=root", "--password-file", password);
+                    repair(cluster, "pd3", "--user=root", "--password-file", password);
             assertOutcome(0, "repaired", repaired);
             assertFalse(repaired.out().contains("delete"), repaired.out());
-            cluster.assertRejoins("pd3", oldId, false, "key");
+            assertRejoins(cluster, "pd3", oldId, false, "key");
         }
     }
 
     @Test
     void aJoinUnderAuthenticationNamesTheWayToAddAMember() throws IOException {
-        try (RepairCluster cluster = new RepairCluster(folder, "http", "")) {
+        try (EmbeddedCluster cluster = startCluster(folder)) {
             enableAuthentication(cluster);
-            Files.writeString(
-                    cluster.file("pd4"),
-                    """
-                    name = "pd4"
-                    data-dir = "%s"
-                    client-urls = "%s"
-                    peer-urls = "%s"
-                    join = "%s"
-                    etcd-only = true
-                    """
-                            .formatted(
-                                    cluster.data("pd4"),
-                                    TestNodes.url("http"),
-                                    TestNodes.url("http"),
-                                    cluster.config("pd1").clientUrls().get(0)));
+            cluster.writeFlags("pd4", "--join=" + cluster.clientUrl("pd1"));
 
             String refusal =
                     assertThrows(NodeStartException.class, () -> cluster.start("pd4")).getMessage();
@@ -348,19 +337,19 @@ class StorageRepairTest {
         }
     }
 
-    private static void enableAuthentication(RepairCluster cluster) {
+    private static void enableAuthentication(EmbeddedCluster cluster) {
         AuthUserAddRequest user =
                 AuthUserAddRequest.newBuilder().setName("root").setPassword("secret").build();
-        cluster.call("pd1", to -> AuthGrpc.newBlockingStub(to).userAdd(user));
+        cluster.rpc("pd1", to -> AuthGrpc.newBlockingStub(to).userAdd(user));
         AuthUserGrantRoleRequest role =
                 AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build();
-        cluster.call("pd1", to -> AuthGrpc.newBlockingStub(to).userGrantRole(role));
+        cluster.rpc("pd1", to -> AuthGrpc.newBlockingStub(to).userGrantRole(role));
         AuthEnableRequest enable = AuthEnableRequest.getDefaultInstance();
-        cluster.call("pd1", to -> AuthGrpc.newBlockingStub(to).authEnable(enable));
+        cluster.rpc("pd1", to -> AuthGrpc.newBlockingStub(to).authEnable(enable));
         AuthenticateRequest login =
                 AuthenticateRequest.newBuilder().setName("root").setPassword("secret").build();
         String token =
-                cluster.call("pd1", to -> AuthGrpc.newBlockingStub(to).authenticate(login))
+                cluster.rpc("pd1", to -> AuthGrpc.newBlockingStub(to).authenticate(login))
                         .getToken();
         cluster.headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
     }

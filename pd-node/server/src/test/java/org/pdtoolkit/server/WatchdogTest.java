@@ -3,16 +3,13 @@ package org.pdtoolkit.server;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Elections;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /** Blocks the real threads of a node, and checks what it tells systemd's watchdog. */
 @Tag("slow")
@@ -24,29 +21,14 @@ class WatchdogTest {
     @ParameterizedTest
     @ValueSource(strings = {"apply", "cluster"})
     void aNodeIsNotAliveWhileAThreadIsBlocked(String thread) {
-        List<String> flags =
-                new ArrayList<>(
-                        TestNodes.flags(
-                                "pd1",
-                                directory.resolve("data"),
-                                TestNodes.url("http"),
-                                TestNodes.url("http"),
-                                List.of()));
-        flags.removeAll(Elections.SLOW);
-        flags.add("--election-interval=500ms");
-        AtomicReference<NodeContext> parts = new AtomicReference<>();
+
         CompletableFuture<Void> released = new CompletableFuture<>();
-        try (PdNode node =
-                PdNode.start(
-                        TestNodes.load(flags),
-                        context -> {
-                            parts.set(context);
-                            return NodeWiring.of(context);
-                        },
-                        failure -> {})) {
+        ClusterSpec spec = ClusterSpec.of(1, directory).flags("--election-interval=500ms");
+        try (EmbeddedCluster cluster = new EmbeddedCluster(spec)) {
+            PdNode node = cluster.start("pd1");
             try {
-                block(parts.get(), thread, released);
-                Await.until("a stall", parts.get().runtime().consensus()::isSlow);
+                block(cluster.context("pd1"), thread, released);
+                Await.until("a stall", cluster.context("pd1").runtime().consensus()::isSlow);
                 assertFalse(node.alive(WITHIN_MILLIS));
             } finally {
                 released.complete(null);

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.port.PortLimits;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
 
 /** Tests WebSockets to the JSON gateway of a node with roles. */
 @Tag("slow")
@@ -38,20 +37,13 @@ class WebSocketTest {
     private static final String ADMIN = basic("admin");
     private static final String WATCH = "{\"create_request\":{\"key\":\"YQ==\"}}";
 
-    private static PdNode node;
+    @AutoClose private static EmbeddedCluster cluster;
     private static InetSocketAddress address;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        address = Ports.address();
-        List<String> flags =
-                TestNodes.flags(
-                        "pd1",
-                        directory,
-                        "http://127.0.0.1:" + address.getPort(),
-                        TestNodes.url("http"),
-                        List.of("--cors=https://console.test"));
-        node = PdNode.start(TestNodes.load(flags), failure -> {});
+        cluster = EmbeddedCluster.single(directory, "--cors=https://console.test");
+        address = cluster.address("pd1");
         for (String user : List.of("admin", "stranger")) {
             String body = "{\"name\":\"" + user + "\",\"password\":\"secret\"}";
             Await.value(
@@ -59,13 +51,8 @@ class WebSocketTest {
                     () -> post("/v3/auth/user/add", body),
                     added -> added.status() == 200);
         }
-        flags.add("--role-admin=user:admin");
-        node.reload(TestNodes.load(flags));
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
+        List<String> flags = cluster.spec().arguments("pd1", "--role-admin=user:admin");
+        cluster.node("pd1").reload(EmbeddedCluster.load(flags));
     }
 
     private static String basic(String user) {

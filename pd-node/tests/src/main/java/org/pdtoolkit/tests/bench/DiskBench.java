@@ -20,8 +20,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.pdtoolkit.tests.process.EtcdSession;
-import org.pdtoolkit.tests.process.LocalCluster;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.process.ProcessCluster;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.etcdserverpb.CompactionRequest;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 
@@ -70,13 +70,11 @@ public final class DiskBench {
         boolean level = true;
         for (String backend : arguments[2].split(",", -1)) {
             Path directory = Path.of(arguments[1], backend);
-            List<String> program = List.of(arguments[0], "--storage=" + backend);
-            try (LocalCluster cluster =
-                            LocalCluster.ofProgram(
-                                    program, 1, Ports.free(2), directory, directory, port -> port);
+            ClusterSpec spec = ClusterSpec.of(List.of(backend), directory).program(arguments[0]);
+            try (ProcessCluster cluster = new ProcessCluster(spec);
                     EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
                 cluster.start();
-                Path data = directory.resolve(cluster.awaitLeader(PATIENCE));
+                Path data = cluster.dataDir(cluster.awaitLeader(PATIENCE));
                 long pid = cluster.nodes().get(0).pid();
                 DiskBench bench = new DiskBench(backend, json, data, pid, session);
                 if (arguments[4].equals("writes")) {

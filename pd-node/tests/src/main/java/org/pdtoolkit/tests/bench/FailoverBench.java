@@ -11,10 +11,11 @@ import java.util.Locale;
 import java.util.function.IntConsumer;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.process.KvWriter;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.process.TsoClient;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * Repeatedly kills, pauses and transfers the leader of a cluster under load. Reports how long
@@ -119,11 +120,11 @@ public final class FailoverBench {
         }
     }
 
-    private final LocalCluster cluster;
+    private final ProcessCluster cluster;
     private final Plan plan;
     private final List<TsoClient> clients = new ArrayList<>();
 
-    private FailoverBench(LocalCluster cluster, Plan plan) {
+    private FailoverBench(ProcessCluster cluster, Plan plan) {
         this.cluster = cluster;
         this.plan = plan;
     }
@@ -134,14 +135,14 @@ public final class FailoverBench {
      * @param storages storage backend of each member
      */
     public static Result run(List<String> storages, Path directory, Plan plan) {
-        try (LocalCluster cluster = new LocalCluster(storages, directory, List.of())) {
+        try (ProcessCluster cluster = new ProcessCluster(ClusterSpec.of(storages, directory))) {
             cluster.start();
             return run(cluster, plan);
         }
     }
 
     /** Runs the plan on a running cluster, and leaves the cluster running. */
-    public static Result run(LocalCluster cluster, Plan plan) {
+    public static Result run(ProcessCluster cluster, Plan plan) {
         cluster.awaitLeader(PATIENCE);
         return new FailoverBench(cluster, plan).measure();
     }

@@ -7,10 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.pdtoolkit.tests.bench.report.Samples;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.process.TsoClient;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * The program of {@code scripts/bench/failover --pd-server}: kills the leaders of pd-node, of
@@ -51,14 +52,11 @@ public final class FailoverComparison {
                         Files.writeString(
                                 directory.resolve("pd.toml"), system.equals("tuned") ? TUNED : "");
                 Path program = Path.of(arguments[system.equals("ours") ? 0 : 1]);
-                try (LocalCluster cluster =
-                        LocalCluster.ofProgram(
-                                List.of(program.toString(), "--config=" + config),
-                                3,
-                                Integer.parseInt(arguments[3]),
-                                directory,
-                                directory,
-                                port -> port)) {
+                ClusterSpec spec =
+                        ClusterSpec.of(3, directory)
+                                .program(program.toString(), "--config=" + config)
+                                .firstPort(Integer.parseInt(arguments[3]));
+                try (ProcessCluster cluster = new ProcessCluster(spec)) {
                     cluster.start();
                     measure(
                             system,
@@ -75,9 +73,9 @@ public final class FailoverComparison {
     }
 
     /** Kills both followers, and times one's start until the first timestamp. */
-    private static void restoreQuorum(String system, LocalCluster cluster)
+    private static void restoreQuorum(String system, ProcessCluster cluster)
             throws InterruptedException {
-        String leader = cluster.awaitLeader(Await.LIMIT);
+        String leader = cluster.awaitLeader();
         List<NodeProcess> followers =
                 cluster.nodes().stream().filter(node -> !node.name().equals(leader)).toList();
         followers.forEach(NodeProcess::kill);
@@ -97,7 +95,7 @@ public final class FailoverComparison {
                 () -> cluster.endpoints().members(url).filter(m -> m.hasLeader()).isPresent());
     }
 
-    private static void measure(String system, LocalCluster cluster, int transfers) {
+    private static void measure(String system, ProcessCluster cluster, int transfers) {
         FailoverBench.Result result =
                 FailoverBench.run(
                         cluster,

@@ -10,7 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.process.ProcessCluster;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * Measures how a member's CPU time and live heap grow when it holds ten times as many placement
@@ -135,8 +136,9 @@ public final class ScaleBench {
             throws IOException {
         // Use long timeouts, so that a busy machine or a full GC does not cause an election.
         List<String> flags = List.of("--election-interval=10s", "--lease=20");
-        try (LocalCluster cluster =
-                new LocalCluster(List.of("file"), directory, flags, name -> JVM_FLAGS)) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(
+                        ClusterSpec.of(1, directory).flags(flags).jvmFlags(name -> JVM_FLAGS))) {
             ScaleClient client = new ScaleClient(cluster);
             client.call("POST", "v1/config", "{\"keyspace.wait-region-split\":false}");
 
@@ -166,13 +168,13 @@ public final class ScaleBench {
         }
     }
 
-    private static double cpuSeconds(LocalCluster cluster) {
+    private static double cpuSeconds(ProcessCluster cluster) {
         ProcessHandle process = ProcessHandle.of(cluster.nodes().get(0).pid()).orElseThrow();
         return process.info().totalCpuDuration().orElseThrow().toMillis() / 1_000.0;
     }
 
     /** Returns the member's live heap after a full GC, in MiB. */
-    private static double liveMib(LocalCluster cluster) throws IOException {
+    private static double liveMib(ProcessCluster cluster) throws IOException {
         return LiveHeap.of(cluster.nodes().get(0).pid()).mib();
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
@@ -39,12 +39,12 @@ public final class ScaleClient {
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final LocalCluster cluster;
+    private final ProcessCluster cluster;
     private final String url;
     private final RequestHeader header;
 
     /** Starts the member and bootstraps the cluster with store 1. */
-    public ScaleClient(LocalCluster cluster) {
+    public ScaleClient(ProcessCluster cluster) {
         this.cluster = cluster;
         cluster.start();
         url = cluster.clientUrl(cluster.awaitLeader(PATIENCE));

@@ -10,10 +10,11 @@ import java.util.function.IntUnaryOperator;
 import org.pdtoolkit.placement.keys.KeyPath;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.process.DelayProxy;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.process.TsoClient;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
@@ -36,7 +37,7 @@ final class StabilitySide implements AutoCloseable {
      */
     record Result(int leaderChanges, double outageSeconds, List<String> violations) {}
 
-    private final LocalCluster cluster;
+    private final ProcessCluster cluster;
     private final List<DelayProxy> proxies = new ArrayList<>();
     private final List<TsoClient> clients = new ArrayList<>();
     private long startRevision;
@@ -48,21 +49,15 @@ final class StabilitySide implements AutoCloseable {
      * @param proxied whether the members reach each other through a {@link DelayProxy}
      */
     StabilitySide(Path program, int members, Path data, Path logs, boolean proxied, long seed) {
-        int firstPort = Ports.free(3 * members);
+
         IntUnaryOperator proxy =
                 peerPort -> {
-                    int port = firstPort + 2 * members + proxies.size();
+                    int port = Ports.free(1);
                     proxies.add(new DelayProxy(port, peerPort, seed + proxies.size()));
                     return port;
                 };
-        cluster =
-                LocalCluster.ofProgram(
-                        List.of(program.toString()),
-                        members,
-                        firstPort,
-                        data,
-                        logs,
-                        proxied ? proxy : IntUnaryOperator.identity());
+        ClusterSpec spec = ClusterSpec.of(members, data).logsIn(logs).program(program.toString());
+        cluster = new ProcessCluster(proxied ? spec.advertising(proxy) : spec);
     }
 
     void start() {

@@ -21,11 +21,12 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pdtoolkit.tests.bench.report.Samples;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.process.TsoClient;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * The program of {@code scripts/bench/load --loads steady}: measures a cluster of one system while
@@ -52,7 +53,7 @@ public final class SteadyBench {
             Pattern.compile("(?m)^(pd_region_cache_regions|jvm_gc_pause_seconds_\\S+) (\\S+)$");
 
     private final Map<String, String> options;
-    private final LocalCluster cluster;
+    private final ProcessCluster cluster;
     private final StringJoiner json = new StringJoiner(",", "{", "}");
 
     /** Connections on which no region heartbeats are ahead of a call. */
@@ -64,7 +65,7 @@ public final class SteadyBench {
         void run() throws Exception;
     }
 
-    private SteadyBench(Map<String, String> options, LocalCluster cluster) {
+    private SteadyBench(Map<String, String> options, ProcessCluster cluster) {
         this.options = options;
         this.cluster = cluster;
         clients = new PdEndpoints(cluster.clientUrls());
@@ -77,14 +78,11 @@ public final class SteadyBench {
             options.put(pair[0], pair[1]);
         }
         Path directory = Path.of(options.get("dir"));
-        try (LocalCluster cluster =
-                LocalCluster.ofProgram(
-                        List.of(options.get("program")),
-                        Integer.parseInt(options.get("members")),
-                        Integer.parseInt(options.get("port")),
-                        directory,
-                        directory,
-                        port -> port)) {
+        ClusterSpec spec =
+                ClusterSpec.of(Integer.parseInt(options.get("members")), directory)
+                        .program(options.get("program"))
+                        .firstPort(Integer.parseInt(options.get("port")));
+        try (ProcessCluster cluster = new ProcessCluster(spec)) {
             cluster.nodes().forEach(node -> node.with(heapSettings()));
             SteadyBench bench = new SteadyBench(options, cluster);
             try {
@@ -236,21 +234,9 @@ public final class SteadyBench {
 
     /** Joins a member, waits until it has all regions, and removes it again. */
     private void join() throws Exception {
-        Path directory = Path.of(options.get("dir"));
-        int port = number("port") + 2 * cluster.nodes().size();
-        String url = "http://127.0.0.1:" + port;
-        List<String> command =
-                List.of(
-                        options.get("program"),
-                        "--name=joiner",
-                        "--data-dir=" + directory.resolve("joiner"),
-                        "--client-urls=" + url,
-                        "--peer-urls=http://127.0.0.1:" + (port + 1),
-                        "--join=" + leaderUrl());
-        try (NodeProcess joiner =
-                new NodeProcess("joiner", directory.resolve("joiner.log"), command)) {
+        try (NodeProcess joiner = cluster.add("joiner", "--join=" + leaderUrl())) {
             joiner.with(heapSettings()).start();
-            awaitRegions(url);
+            awaitRegions(cluster.clientUrl("joiner"));
             pdctl("member delete name joiner");
         }
     }

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Channel;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -20,12 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.bench.RegionLoader;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
-import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tests.support.Seeds;
 
 /**
@@ -73,19 +71,23 @@ class BurstTest {
                 secure
                         ? Optional.of(Certificates.issue().files(directory, true))
                         : Optional.empty();
-        String proxyUrl = (secure ? "https" : "http") + "://127.0.0.1:" + Ports.free(1);
-        try (LocalCluster cluster =
-                        new LocalCluster(
-                                Collections.nCopies(2, "file"),
-                                directory,
-                                Elections.slowWith(flags.toArray(String[]::new)),
-                                name -> List.of("-Xmx512m"),
-                                tls);
-                PdEndpoints endpoints = new PdEndpoints(cluster.clientUrls(), tls);
-                NodeProcess proxy = proxy(proxyUrl, cluster.clientUrls().get(0), tls)) {
+        ClusterSpec spec =
+                ClusterSpec.of(2, directory)
+                        .flags(Elections.SLOW)
+                        .flags(flags)
+                        .jvmFlags(name -> List.of("-Xmx512m"));
+        try (ProcessCluster cluster = new ProcessCluster(spec, tls)) {
+            PdEndpoints endpoints = cluster.endpoints();
+            NodeProcess proxy =
+                    cluster.addProxy(
+                            "proxy",
+                            "--proxy=on",
+                            "--proxy-dial-timeout=30s",
+                            "--endpoints=" + cluster.clientUrl("pd1"));
+            String proxyUrl = cluster.clientUrl("proxy");
             cluster.start();
             String leader = endpoints.awaitServingLeader();
-            String follower = cluster.clientUrls().get(1 - cluster.clientUrls().indexOf(leader));
+            String follower = cluster.followerUrl();
             proxy.start();
             try (BurstClient client =
                     new BurstClient(mix(endpoints.channel(leader)), Await.LIMIT)) {
@@ -120,23 +122,5 @@ class BurstTest {
                 leader,
                 loader.header(),
                 IntStream.range(0, REGIONS).mapToObj(loader::heartbeat).toList());
-    }
-
-    private NodeProcess proxy(String url, String member, Optional<TlsFiles> tls) {
-        List<String> flags =
-                new ArrayList<>(
-                        List.of(
-                                "--proxy=on",
-                                "--proxy-dial-timeout=30s",
-                                "--data-dir=" + directory.resolve("proxy"),
-                                "--client-urls=" + url,
-                                "--endpoints=" + member));
-        tls.ifPresent(files ->
-                flags.addAll(
-                        List.of(
-                                "--cert=" + files.certificate(),
-                                "--key=" + files.key(),
-                                "--cacert=" + files.authority().orElseThrow())));
-        return new NodeProcess("proxy", flags, directory.resolve("proxy.log"), List.of("-Xmx512m"));
     }
 }

@@ -3,13 +3,13 @@ package org.pdtoolkit.tests.discovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,57 +17,33 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.discovery.DnsStub.Target;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.Member;
 
 /** Bootstraps real processes through discovery, without a static member list. */
 @Tag("long")
 class DiscoveryProcessTest {
-    private static final int NODES = 4;
 
     @TempDir Path directory;
-    private final int basePort = Ports.free(2 * NODES);
-    private final List<NodeProcess> started = new ArrayList<>();
-    private PdEndpoints endpoints;
+    @AutoClose private ProcessCluster cluster;
+    @AutoClose private PdEndpoints endpoints;
 
     @BeforeEach
     void prepare() {
-        endpoints = new PdEndpoints(List.of(clientUrl(1), clientUrl(2), clientUrl(3)));
-    }
-
-    @AfterEach
-    void close() {
-        started.forEach(NodeProcess::close);
-        endpoints.close();
-    }
-
-    private String clientUrl(int number) {
-        return "http://127.0.0.1:" + (basePort + 2 * number - 2);
+        cluster = new ProcessCluster(ClusterSpec.of(0, directory));
+        endpoints =
+                new PdEndpoints(
+                        List.of(
+                                cluster.clientUrl("pd1"),
+                                cluster.clientUrl("pd2"),
+                                cluster.clientUrl("pd3")));
     }
 
     private int peerPort(int number) {
-        return basePort + 2 * number - 1;
-    }
-
-    private Path dataDir(int number) {
-        return directory.resolve("pd" + number).resolve("data");
-    }
-
-    private NodeProcess start(int number, String... flags) {
-        List<String> arguments = new ArrayList<>();
-        arguments.add("--name=pd" + number);
-        arguments.add("--data-dir=" + dataDir(number));
-        arguments.add("--client-urls=" + clientUrl(number));
-        arguments.add("--peer-urls=http://127.0.0.1:" + peerPort(number));
-        arguments.addAll(List.of(flags));
-        NodeProcess node =
-                new NodeProcess(
-                        "pd" + number, arguments, directory.resolve("pd" + number).resolve("log"));
-        started.add(node);
-        node.start();
-        return node;
+        return URI.create(cluster.peerUrl("pd" + number)).getPort();
     }
 
     /** Returns the member names once all three are published and a leader serves. */
@@ -79,7 +55,10 @@ class DiscoveryProcessTest {
     }
 
     private Set<String> published() {
-        return endpoints.members(clientUrl(1)).map(GetMembersResponse::getMembersList).stream()
+        return endpoints
+                .members(cluster.clientUrl("pd1"))
+                .map(GetMembersResponse::getMembersList)
+                .stream()
                 .flatMap(List::stream)
                 .filter(member -> member.getClientUrlsCount() > 0)
                 .map(Member::getName)
@@ -93,24 +72,26 @@ class DiscoveryProcessTest {
         try (KeysApiStub registry = new KeysApiStub()) {
             registry.put("/t/_config/size", "3");
             flag = "--discovery=" + registry.url("t");
-            start(1, flag);
-            second = start(2, flag);
-            start(3, flag);
+            cluster.start("pd1", flag);
+            second = cluster.start("pd2", flag);
+            cluster.start("pd3", flag);
             assertEquals(Set.of("pd1", "pd2", "pd3"), awaitCluster());
 
-            NodeProcess fourth = start(4, flag, "--discovery-fallback=exit");
+            NodeProcess fourth = cluster.start("pd4", flag, "--discovery-fallback=exit");
             assertEquals(1, fourth.await(Await.SECONDS), fourth.output());
             assertTrue(fourth.output().contains("discovery: cluster is full"), fourth.output());
-            assertTrue(Files.notExists(dataDir(4)));
+            assertTrue(Files.notExists(cluster.dataDir("pd4")));
 
-            NodeProcess proxy = start(4, flag);
+            NodeProcess proxy = cluster.start("pd4", flag);
             awaitProxy(proxy);
             proxy.kill();
         }
-        awaitProxy(start(4, flag));
+        awaitProxy(cluster.start("pd4", flag));
         second.kill();
-        start(2, flag);
-        Await.until("second member back", () -> endpoints.members(clientUrl(2)).isPresent());
+        cluster.start("pd2", flag);
+        Await.until(
+                "second member back",
+                () -> endpoints.members(cluster.clientUrl("pd2")).isPresent());
         String ignored = "discovery is ignored: the data directory is already initialized";
         Await.value(ignored, second::output, output -> output.contains(ignored));
     }
@@ -122,7 +103,7 @@ class DiscoveryProcessTest {
     private void awaitProxy(NodeProcess proxy) {
         proxy.awaitWhileAlive(
                 "three members behind the proxy",
-                () -> endpoints.awaitMembers(clientUrl(4)).getMembersCount() == 3);
+                () -> endpoints.awaitMembers(cluster.clientUrl("pd4")).getMembersCount() == 3);
     }
 
     @Test
@@ -134,33 +115,27 @@ class DiscoveryProcessTest {
                     new Target("localhost", peerPort(2)),
                     new Target("localhost", peerPort(3)));
             String flag = "--discovery-srv=" + dns.domain("pd.test");
-            start(1, flag);
-            start(2, flag);
-            start(3, flag);
+            cluster.start("pd1", flag);
+            cluster.start("pd2", flag);
+            cluster.start("pd3", flag);
             assertEquals(Set.of("pd1", "pd2", "pd3"), awaitCluster());
 
-            NodeProcess stranger = start(4, flag);
+            NodeProcess stranger = cluster.start("pd4", flag);
             assertEquals(1, stranger.await(Await.SECONDS), stranger.output());
             assertTrue(
                     stranger.output().contains("cannot find local etcd member \"pd4\""),
                     stranger.output());
-            awaitProxy(start(4, flag, "--proxy=on"));
+            awaitProxy(cluster.start("pd4", flag, "--proxy=on"));
         }
     }
 
     @Test
     void twoSourcesAreRefusedBeforeTheDataDirIsTouched() {
         NodeProcess node =
-                new NodeProcess(
+                cluster.start(
                         "pd1",
-                        List.of(
-                                "--name=pd1",
-                                "--data-dir=" + dataDir(1),
-                                "--initial-cluster=pd1=http://127.0.0.1:2380",
-                                "--discovery-srv=pd.test"),
-                        directory.resolve("log"));
-        started.add(node);
-        node.start();
+                        "--initial-cluster=pd1=" + cluster.peerUrl("pd1"),
+                        "--discovery-srv=pd.test");
         assertEquals(2, node.await(Await.SECONDS), node.output());
         assertTrue(
                 node.output()
@@ -169,14 +144,14 @@ class DiscoveryProcessTest {
                                         + " \"initial-cluster\", \"discovery-endpoints\" or"
                                         + " \"discovery-srv\""),
                 node.output());
-        assertTrue(Files.notExists(dataDir(1)));
+        assertTrue(Files.notExists(cluster.dataDir("pd1")));
     }
 
     @Test
     void aNodeThatWaitsForTheOthersStopsWhenToldTo() {
         try (KeysApiStub registry = new KeysApiStub()) {
             registry.put("/t/_config/size", "3");
-            NodeProcess node = start(1, "--discovery=" + registry.url("t"));
+            NodeProcess node = cluster.start("pd1", "--discovery=" + registry.url("t"));
             Await.until(
                     "registration",
                     () ->

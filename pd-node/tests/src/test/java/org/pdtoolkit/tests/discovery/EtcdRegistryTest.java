@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,14 +24,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.member.start.InitialCluster;
 import org.pdtoolkit.server.start.discovery.ClusterFullException;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Tests etcd v3 discovery, with a running node as the registry. */
 class EtcdRegistryTest {
 
     @TempDir private static Path registryDirectory;
-    private static RegistryProcess registry;
+    @AutoClose private static ProcessCluster cluster;
+    private static RegistryClient registry;
 
     @TempDir Path directory;
     private String token;
@@ -39,13 +42,9 @@ class EtcdRegistryTest {
 
     @BeforeAll
     static void startRegistry() {
-        registry = RegistryProcess.plain(registryDirectory);
+        cluster = new ProcessCluster(ClusterSpec.of(1, registryDirectory).flags("--etcd-only"));
+        registry = new RegistryClient(cluster);
         registry.start();
-    }
-
-    @AfterAll
-    static void stopRegistry() {
-        registry.close();
     }
 
     @BeforeEach
@@ -158,7 +157,7 @@ class EtcdRegistryTest {
         size("2");
         Future<InitialCluster> asking = asker.discoverAsync("m1", PORT);
         Await.until("registration", () -> members().size() == 1);
-        registry.kill();
+        cluster.node("pd1").kill();
         registry.start();
         signedIn("fff2", "m2=http://127.0.0.1:2");
         assertEquals(Set.of("m1", "m2"), awaitResult(asking).members().keySet());

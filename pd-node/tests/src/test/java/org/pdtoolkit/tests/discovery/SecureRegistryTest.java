@@ -6,10 +6,10 @@ import static org.pdtoolkit.tests.discovery.DiscoveryRunner.PORT;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.process.NodeProcess;
-import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.process.ProcessCluster;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.authpb.Permission;
 import org.pdtoolkit.wire.authpb.UserAddOptions;
 import org.pdtoolkit.wire.etcdserverpb.AuthEnableRequest;
@@ -37,15 +37,18 @@ class SecureRegistryTest {
 
     @TempDir private static Path registryDirectory;
     private static TlsFiles papers;
-    private static RegistryProcess registry;
+    @AutoClose private static ProcessCluster cluster;
+    private static RegistryClient registry;
 
     @TempDir Path directory;
 
     @BeforeAll
     static void startRegistry() throws Exception {
-        Certificates certificates = Certificates.issue();
-        papers = certificates.files(registryDirectory, true);
-        registry = RegistryProcess.secure(registryDirectory, certificates, "--bcrypt-cost=4");
+        papers = Certificates.issue().files(registryDirectory, true);
+        ClusterSpec spec =
+                ClusterSpec.of(1, registryDirectory).flags("--etcd-only", "--bcrypt-cost=4");
+        cluster = new ProcessCluster(spec, Optional.of(papers));
+        registry = new RegistryClient(cluster);
         registry.start();
         registry.size(TOKEN, "1");
         AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(registry.channel());
@@ -77,11 +80,6 @@ class SecureRegistryTest {
 
     private static AuthUserGrantRoleRequest role(String user, String role) {
         return AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build();
-    }
-
-    @AfterAll
-    static void stopRegistry() {
-        registry.close();
     }
 
     /**
@@ -166,26 +164,10 @@ class SecureRegistryTest {
     }
 
     private void goesOnTrying(List<String> flags, String because) {
-        NodeProcess node = node("m1", flags);
-        try (node) {
-            node.start();
-            awaitOutput(node, because);
+        try (ProcessCluster asker = new ProcessCluster(ClusterSpec.of(0, directory).flags(flags))) {
+            NodeProcess node = asker.start("m1");
+            node.awaitOutput(because);
             assertTrue(node.isAlive());
         }
-    }
-
-    private NodeProcess node(String name, List<String> more) {
-        int port = Ports.free(2);
-        List<String> flags = new ArrayList<>(more);
-        flags.add("--name=" + name);
-        flags.add("--data-dir=" + directory.resolve(name));
-        flags.add("--client-urls=http://127.0.0.1:" + port);
-        flags.add("--peer-urls=http://127.0.0.1:" + (port + 1));
-        return new NodeProcess(name, flags, directory.resolve(name + ".log"));
-    }
-
-    private static void awaitOutput(NodeProcess node, String text) {
-        Await.until(text, () -> node.output().contains(text) || !node.isAlive());
-        assertTrue(node.output().contains(text), node.output());
     }
 }

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static org.pdtoolkit.tests.etcd.JetcdCluster.bytes;
-import static org.pdtoolkit.tests.etcd.JetcdCluster.get;
-import static org.pdtoolkit.tests.etcd.JetcdCluster.refusal;
+import static org.pdtoolkit.tests.etcd.JetcdClients.bytes;
+import static org.pdtoolkit.tests.etcd.JetcdClients.get;
+import static org.pdtoolkit.tests.etcd.JetcdClients.refusal;
 
 import io.etcd.jetcd.Auth;
 import io.etcd.jetcd.ByteSequence;
@@ -40,7 +40,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -49,8 +49,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
+import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tools.snapshot.SnapshotCommand;
 
 /**
@@ -63,23 +67,25 @@ import org.pdtoolkit.tools.snapshot.SnapshotCommand;
 class JetcdAdminTest {
     private static final String DENIED = "PERMISSION_DENIED: etcdserver: permission denied";
 
-    private static JetcdCluster cluster;
+    @AutoClose private static ProcessCluster cluster;
+    @AutoClose private static JetcdClients clients;
     private static Client client;
 
-    JetcdCluster.Transport transport() {
-        return JetcdCluster.Transport.TLS;
+    JetcdClients.Transport transport() {
+        return JetcdClients.Transport.TLS;
     }
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        cluster = new JetcdCluster(transport(), directory, "--bcrypt-cost=4");
+        Certificates certificates = Certificates.issue();
+        ClusterSpec spec =
+                ClusterSpec.of(List.of("file", "h2", "file"), directory)
+                        .flags(Elections.slowWith("--etcd-only", "--bcrypt-cost=4"));
+        cluster = transport().cluster(spec, certificates);
         cluster.start();
-        client = cluster.client();
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
+        cluster.awaitReady();
+        clients = new JetcdClients(cluster, certificates);
+        client = clients.client();
     }
 
     // ---- maintenance --------------------------------------------------------------------------
@@ -92,9 +98,9 @@ class JetcdAdminTest {
     @Order(1)
     void membersAgreeInTheirStatus() throws Exception {
         List<Member> members = get(client.getClusterClient().listMember()).getMembers();
-        long leader = cluster.status(client, "pd1").getLeader();
+        long leader = clients.status(client, "pd1").getLeader();
         for (Member member : members) {
-            StatusResponse status = cluster.status(client, member.getName());
+            StatusResponse status = clients.status(client, member.getName());
             assertEquals(member.getId(), status.getHeader().getMemberId());
             assertEquals(leader, status.getLeader());
             assertTrue(status.getVersion().matches("3\\.\\d+\\.\\d+.*"), status.getVersion());
@@ -117,21 +123,21 @@ class JetcdAdminTest {
         long compacted = get(kv.delete(bytes("hashed/1"))).getHeader().getRevision();
         get(kv.compact(compacted - 10));
         int hash = agreedHash(compacted);
-        for (String url : cluster.processes().clientUrls()) {
+        for (String url : cluster.clientUrls()) {
             get(maintenance.defragmentMember(url));
         }
         assertEquals(hash, agreedHash(compacted));
         assertEquals(
                 "OUT_OF_RANGE: etcdserver: mvcc: required revision is a future revision",
-                refusal(maintenance.hashKV(cluster.processes().clientUrls().get(0), 1L << 40)));
+                refusal(maintenance.hashKV(cluster.clientUrls().get(0), 1L << 40)));
     }
 
     /** Returns the hash of the keys up to {@code revision}, on which all members must agree. */
     private static int agreedHash(long revision) throws Exception {
         Set<Integer> hashes = new TreeSet<>();
-        for (NodeProcess node : cluster.processes().nodes()) {
-            String url = cluster.processes().clientUrl(node.name());
-            try (Client one = cluster.clientOf(node.name())) {
+        for (NodeProcess node : cluster.nodes()) {
+            String url = cluster.clientUrl(node.name());
+            try (Client one = clients.clientOf(node.name())) {
                 // A linearizable read waits until the member has applied all earlier writes.
                 get(one.getKVClient().get(bytes("hashed")));
                 HashKVResponse answer = get(one.getMaintenanceClient().hashKV(url, revision));
@@ -149,9 +155,9 @@ class JetcdAdminTest {
             get(client.getKVClient().put(bytes("saved/" + i), ByteSequence.from(value)));
         }
         GetOption count = GetOption.builder().withRange(bytes("\0")).withCountOnly(true).build();
-        for (NodeProcess node : cluster.processes().nodes()) {
+        for (NodeProcess node : cluster.nodes()) {
             Path file = directory.resolve(node.name());
-            try (Client one = cluster.clientOf(node.name());
+            try (Client one = clients.clientOf(node.name());
                     OutputStream out = Files.newOutputStream(file)) {
                 long keys = get(one.getKVClient().get(bytes("\0"), count)).getCount();
                 long bytes = get(one.getMaintenanceClient().snapshot(out));
@@ -175,11 +181,11 @@ class JetcdAdminTest {
 
     @Test
     void leadershipIsTransferred() throws Exception {
-        String leader = cluster.leader();
+        String leader = clients.leader();
         String next = leader.equals("pd2") ? "pd3" : "pd2";
-        long id = cluster.status(client, next).getHeader().getMemberId();
-        try (Client follower = cluster.clientOf(next);
-                Client led = cluster.clientOf(leader)) {
+        long id = clients.status(client, next).getHeader().getMemberId();
+        try (Client follower = clients.clientOf(next);
+                Client led = clients.clientOf(leader)) {
             assertEquals(
                     "FAILED_PRECONDITION: etcdserver: not leader",
                     refusal(follower.getMaintenanceClient().moveLeader(id)));
@@ -187,7 +193,7 @@ class JetcdAdminTest {
                     "FAILED_PRECONDITION: etcdserver: bad leader transferee",
                     refusal(led.getMaintenanceClient().moveLeader(7)));
             get(led.getMaintenanceClient().moveLeader(id));
-            assertEquals(id, cluster.status(client, leader).getLeader());
+            assertEquals(id, clients.status(client, leader).getLeader());
             get(follower.getKVClient().put(bytes("moved"), bytes("1")));
         }
     }
@@ -196,7 +202,7 @@ class JetcdAdminTest {
 
     @Test
     void aLearnerIsAddedAndRemoved() throws Exception {
-        try (Client one = cluster.clientOf("pd1")) {
+        try (Client one = clients.clientOf("pd1")) {
             aLearnerIsAddedAndRemoved(one.getClusterClient());
         }
     }
@@ -240,7 +246,7 @@ class JetcdAdminTest {
 
     /** Returns a URL on which no process listens. */
     private static URI peerUrl(String port) {
-        String scheme = URI.create(cluster.processes().clientUrls().get(0)).getScheme();
+        String scheme = URI.create(cluster.clientUrls().get(0)).getScheme();
         return URI.create(scheme + "://127.0.0.1:" + port);
     }
 
@@ -248,7 +254,7 @@ class JetcdAdminTest {
 
     @Test
     void usersDoWithKeysWhatTheirRolesAllow() throws Exception {
-        try (JetcdUsers users = new JetcdUsers(cluster, "pd1")) {
+        try (JetcdUsers users = new JetcdUsers(clients, "pd1")) {
             KV kv = users.alice().getKVClient();
             get(kv.put(bytes("a/1"), bytes("1")));
             get(users.root().getKVClient().put(bytes("b/1"), bytes("1")));
@@ -290,7 +296,7 @@ class JetcdAdminTest {
         Cmp foreign = new Cmp(bytes("c/1"), Cmp.Op.EQUAL, CmpTarget.version(0));
         Cmp[] noCompare = {};
         Op[] nothing = {};
-        try (JetcdUsers users = new JetcdUsers(cluster, "pd1")) {
+        try (JetcdUsers users = new JetcdUsers(clients, "pd1")) {
             KV kv = users.alice().getKVClient();
             assertTrue(get(kv.txn().If(always).Then(mine).commit()).isSucceeded());
             assertEquals(DENIED, refusal(kv.txn().If(always).Then(mine).Else(others).commit()));
@@ -307,7 +313,7 @@ class JetcdAdminTest {
 
     @Test
     void watchesLocksAndElectionsNeedPermission() throws Exception {
-        try (JetcdUsers users = new JetcdUsers(cluster, "pd1")) {
+        try (JetcdUsers users = new JetcdUsers(clients, "pd1")) {
             assertEquals("PUT", watched(users, "a/"));
             assertEquals(
                     "CANCELLED: rpc error: code = PermissionDenied desc ="
@@ -383,8 +389,8 @@ class JetcdAdminTest {
 
     @Test
     void onlyRootManages() throws Exception {
-        List<String> urls = cluster.processes().clientUrls();
-        try (JetcdUsers users = new JetcdUsers(cluster, "pd1")) {
+        List<String> urls = cluster.clientUrls();
+        try (JetcdUsers users = new JetcdUsers(clients, "pd1")) {
             Auth auth = users.alice().getAuthClient();
             assertEquals(List.of("role"), get(auth.userGet(bytes("alice"))).getRoles());
             assertEquals(3, get(auth.roleGet(bytes("role"))).getPermissions().size());
@@ -426,7 +432,7 @@ class JetcdAdminTest {
                 };
         String wrong =
                 "INVALID_ARGUMENT: etcdserver: authentication failed, invalid user ID or password";
-        try (JetcdUsers users = new JetcdUsers(cluster, "pd1");
+        try (JetcdUsers users = new JetcdUsers(clients, "pd1");
                 Client guesses = users.client("alice", "root's");
                 Client unknown = users.client("bob", "bob's");
                 Client knows = users.client("alice", "new")) {
@@ -443,7 +449,7 @@ class JetcdAdminTest {
             assertEquals(DENIED, refusal(knows.getKVClient().get(bytes("a/1"))));
         }
         try (Client late =
-                cluster.clientFrom("pd1").user(bytes("u")).password(bytes("p")).build()) {
+                clients.clientFrom("pd1").user(bytes("u")).password(bytes("p")).build()) {
             assertEquals(
                     "FAILED_PRECONDITION: etcdserver: authentication is not enabled",
                     refusal(late.getKVClient().get(bytes("a/1"))));
@@ -452,8 +458,8 @@ class JetcdAdminTest {
 
     @Test
     void aCertificateNamesItsUser() throws Exception {
-        assumeTrue(transport() == JetcdCluster.Transport.TLS, "not applicable: needs TLS");
-        try (JetcdUsers users = new JetcdUsers(cluster, "pd1")) {
+        assumeTrue(transport() == JetcdClients.Transport.TLS, "not applicable: needs TLS");
+        try (JetcdUsers users = new JetcdUsers(clients, "pd1")) {
             KV kv = users.anonymous().getKVClient();
             Auth auth = users.root().getAuthClient();
             get(auth.userAdd(bytes("node"), bytes("never used")));
@@ -475,13 +481,13 @@ class JetcdAdminTest {
     @Test
     @Order(Integer.MAX_VALUE)
     void aTokenOutlivesTheLeader() throws Exception {
-        String leader = cluster.leader();
-        try (JetcdUsers users = new JetcdUsers(cluster, leader)) {
+        String leader = clients.leader();
+        try (JetcdUsers users = new JetcdUsers(clients, leader)) {
             KV kv = users.alice().getKVClient();
             get(kv.put(bytes("a/1"), bytes("1")));
             get(users.root().getKVClient().put(bytes("c/1"), bytes("1")));
-            cluster.processes().node(leader).kill();
-            JetcdCluster.untilDone("put", () -> kv.put(bytes("a/1"), bytes("2")));
+            cluster.node(leader).kill();
+            JetcdClients.untilDone("put", () -> kv.put(bytes("a/1"), bytes("2")));
             assertEquals(DENIED, refusal(kv.put(bytes("c/1"), bytes("2"))));
             get(users.root().getKVClient().put(bytes("c/1"), bytes("2")));
             assertEquals(2, users.logins());

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("long")
 class JetcdPlainAdminTest extends JetcdAdminTest {
     @Override
-    JetcdCluster.Transport transport() {
-        return JetcdCluster.Transport.PLAIN;
+    JetcdClients.Transport transport() {
+        return JetcdClients.Transport.PLAIN;
     }
 }

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.tests.etcd.JetcdCluster.bytes;
-import static org.pdtoolkit.tests.etcd.JetcdCluster.get;
-import static org.pdtoolkit.tests.etcd.JetcdCluster.refusal;
+import static org.pdtoolkit.tests.etcd.JetcdClients.bytes;
+import static org.pdtoolkit.tests.etcd.JetcdClients.get;
+import static org.pdtoolkit.tests.etcd.JetcdClients.refusal;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -44,7 +44,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -55,7 +55,11 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.net.support.Certificates;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
+import org.pdtoolkit.tests.support.Elections;
 
 /**
  * Tests keys, transactions, leases, watches, locks and elections with jetcd. The last test uses all
@@ -66,21 +70,23 @@ import org.pdtoolkit.tests.support.Await;
 class JetcdTest {
     private static final long TTL = 300;
 
-    private static JetcdCluster cluster;
+    @AutoClose private static ProcessCluster cluster;
+    @AutoClose private static JetcdClients clients;
 
-    JetcdCluster.Transport transport() {
-        return JetcdCluster.Transport.PLAIN;
+    JetcdClients.Transport transport() {
+        return JetcdClients.Transport.PLAIN;
     }
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        cluster = new JetcdCluster(transport(), directory);
+        Certificates certificates = Certificates.issue();
+        ClusterSpec spec =
+                ClusterSpec.of(List.of("file", "h2", "file"), directory)
+                        .flags(Elections.slowWith("--etcd-only"));
+        cluster = transport().cluster(spec, certificates);
         cluster.start();
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
+        cluster.awaitReady();
+        clients = new JetcdClients(cluster, certificates);
     }
 
     private static long lease(Client client) throws Exception {
@@ -96,7 +102,7 @@ class JetcdTest {
     @ParameterizedTest
     @ValueSource(strings = {"pd1", "pd2", "pd3"})
     void everyMemberServesKeysAndLeases(String member) throws Exception {
-        try (Client one = cluster.clientOf(member)) {
+        try (Client one = clients.clientOf(member)) {
             KV kv = one.getKVClient();
             ByteSequence key = bytes("member/" + member);
             long first = get(kv.put(key, bytes("1"))).getHeader().getRevision();
@@ -130,7 +136,7 @@ class JetcdTest {
 
     @Test
     void rangesDeletionsAndCompactionAnswerAsEtcd(TestInfo test) throws Exception {
-        KV kv = cluster.client().getKVClient();
+        KV kv = clients.client().getKVClient();
         String prefix = test.getDisplayName();
         for (String name : List.of("b", "c", "a")) {
             get(kv.put(bytes(prefix + name), bytes(name)));
@@ -165,7 +171,7 @@ class JetcdTest {
 
     @Test
     void aTransactionTakesTheBranchItsComparesChoose(TestInfo test) throws Exception {
-        KV kv = cluster.client().getKVClient();
+        KV kv = clients.client().getKVClient();
         ByteSequence key = bytes(test.getDisplayName());
         Cmp absent = new Cmp(key, Cmp.Op.EQUAL, CmpTarget.createRevision(0));
         Op put = Op.put(key, bytes("mine"), PutOption.DEFAULT);
@@ -189,7 +195,7 @@ class JetcdTest {
 
     @Test
     void aLockHasOneHolder() throws Exception {
-        Client client = cluster.client();
+        Client client = clients.client();
         Lock locks = client.getLockClient();
         LockResponse held = get(locks.lock(bytes("L"), lease(client)));
         CompletableFuture<LockResponse> second = locks.lock(bytes("L"), lease(client));
@@ -202,7 +208,7 @@ class JetcdTest {
 
     @Test
     void anElectionHasOneLeader() throws Exception {
-        Client client = cluster.client();
+        Client client = clients.client();
         Election election = client.getElectionClient();
         CampaignResponse first = get(election.campaign(bytes("E"), lease(client), bytes("one")));
         CompletableFuture<CampaignResponse> second =
@@ -240,21 +246,21 @@ class JetcdTest {
     @Test
     @Order(Integer.MAX_VALUE)
     void nothingIsLostWhenTheLeaderIsKilled() throws Exception {
-        String leader = cluster.leader();
+        String leader = clients.leader();
         List<Client> watchers = new ArrayList<>();
-        try (Client survivors = cluster.client(cluster.urlsWithout(leader))) {
-            Waiting waiting = new Waiting(cluster.client(), survivors);
+        try (Client survivors = clients.client(clients.urlsWithout(leader))) {
+            Waiting waiting = new Waiting(clients.client(), survivors);
             long from = get(survivors.getKVClient().get(bytes("w"))).getHeader().getRevision();
             List<List<String>> seen = new ArrayList<>();
-            for (var node : cluster.processes().nodes()) {
-                Client watcher = cluster.clientFrom(node.name()).build();
+            for (var node : cluster.nodes()) {
+                Client watcher = clients.clientFrom(node.name()).build();
                 watchers.add(watcher);
                 seen.add(watch(watcher, from + 1));
             }
             List<String> written = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 if (i == 50) {
-                    cluster.processes().node(leader).kill();
+                    cluster.node(leader).kill();
                 }
                 String key = "w/" + i;
                 createWithRetries(survivors.getKVClient(), bytes(key));
@@ -294,7 +300,7 @@ class JetcdTest {
     private static void createWithRetries(KV kv, ByteSequence key) {
         Cmp absent = new Cmp(key, Cmp.Op.EQUAL, CmpTarget.version(0));
         Op put = Op.put(key, key, PutOption.DEFAULT);
-        JetcdCluster.untilDone("key " + key, () -> kv.txn().If(absent).Then(put).commit());
+        JetcdClients.untilDone("key " + key, () -> kv.txn().If(absent).Then(put).commit());
     }
 
     /**

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("long")
 class JetcdTlsTest extends JetcdTest {
     @Override
-    JetcdCluster.Transport transport() {
-        return JetcdCluster.Transport.TLS;
+    JetcdClients.Transport transport() {
+        return JetcdClients.Transport.TLS;
     }
 }

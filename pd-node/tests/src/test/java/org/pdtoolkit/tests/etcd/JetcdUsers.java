@@ -1,7 +1,7 @@
 package org.pdtoolkit.tests.etcd;
 
-import static org.pdtoolkit.tests.etcd.JetcdCluster.bytes;
-import static org.pdtoolkit.tests.etcd.JetcdCluster.get;
+import static org.pdtoolkit.tests.etcd.JetcdClients.bytes;
+import static org.pdtoolkit.tests.etcd.JetcdClients.get;
 
 import io.etcd.jetcd.Auth;
 import io.etcd.jetcd.Client;
@@ -23,7 +23,7 @@ import org.pdtoolkit.tests.support.Await;
  * <p>All clients first connect to the same member, so each sees the others' changes.
  */
 final class JetcdUsers implements AutoCloseable {
-    private final JetcdCluster cluster;
+    private final JetcdClients clients;
     private final String first;
     private final AtomicInteger logins = new AtomicInteger();
     private final Client anonymous;
@@ -35,10 +35,10 @@ final class JetcdUsers implements AutoCloseable {
      *
      * @param first the member that the clients use while it is up
      */
-    JetcdUsers(JetcdCluster cluster, String first) throws Exception {
-        this.cluster = cluster;
+    JetcdUsers(JetcdClients clients, String first) throws Exception {
+        this.clients = clients;
         this.first = first;
-        anonymous = cluster.clientFrom(first).build();
+        anonymous = clients.clientFrom(first).build();
         Auth auth = anonymous.getAuthClient();
         get(auth.userAdd(bytes("root"), bytes("root's")));
         get(auth.userGrantRole(bytes("root"), bytes("root")));
@@ -73,7 +73,7 @@ final class JetcdUsers implements AutoCloseable {
 
     /** Returns a client that authenticates on demand. */
     Client client(String user, String password) {
-        return cluster.clientFrom(first)
+        return clients.clientFrom(first)
                 .user(bytes(user))
                 .password(bytes(password))
                 .authInterceptors(counter())

@@ -17,16 +17,16 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.pdtoolkit.tests.golden.RecordingSet.Scenario;
-import org.pdtoolkit.tests.process.ClusterLayout;
-import org.pdtoolkit.tests.process.HostedCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tests.support.Ports;
 
 /**
  * Replays one scenario on a new cluster by running the resource {@code play.py}. Where the scenario
- * allows it, the members run in a {@link HostedCluster}. Otherwise the player starts them as
+ * allows it, the members run in a {@link ProcessCluster}. Otherwise the player starts them as
  * processes.
  */
 record Replay(Scenario scenario, Tools tools, Deviations deviations) {
@@ -69,11 +69,8 @@ record Replay(Scenario scenario, Tools tools, Deviations deviations) {
                         scenario.toString().replace('/', '-') + "-");
         long begin = System.nanoTime();
         int port = reservePorts(scenario.set().ports());
-        try (HostedCluster cluster =
-                new HostedCluster(
-                        new ClusterLayout(scenario.hostedMembers(), "http", port),
-                        directory,
-                        flags())) {
+        ClusterSpec spec = ClusterSpec.named(scenario.hostedMembers(), directory).firstPort(port);
+        try (ProcessCluster cluster = new ProcessCluster(spec.hosted().flags(flags()))) {
             cluster.start();
             play(directory, port, cluster.clientUrls());
         } finally {

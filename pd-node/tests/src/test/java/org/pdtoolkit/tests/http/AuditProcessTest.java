@@ -22,9 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.support.Certificates;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.JsonTree;
@@ -76,15 +77,13 @@ class AuditProcessTest {
      */
     @Test
     void changesAreRecordedAndOutliveTheLeader() {
-        try (LocalCluster cluster =
-                        new LocalCluster(List.of("file", "h2", "file"), directory, Elections.SLOW);
-                NodeProcess stores =
-                        new NodeProcess(
-                                "stores",
-                                List.of("stores", "--pd", String.join(",", cluster.clientUrls())),
-                                directory.resolve("stores"))) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(
+                        ClusterSpec.of(List.of("file", "h2", "file"), directory)
+                                .flags(Elections.SLOW))) {
+            NodeProcess stores = cluster.addStores();
             cluster.start();
-            String leader = cluster.awaitLeader(Await.LIMIT);
+            String leader = cluster.awaitLeader();
             String follower = leader.equals("pd2") ? "pd3" : "pd2";
             url = cluster.clientUrl(follower);
             stores.start();
@@ -124,12 +123,9 @@ class AuditProcessTest {
                         .subject("CN=night shift")
                         .buildIssuedBy(certificates.authority());
         http = TestHttp.tls(new Certificates(certificates.authority(), operator).clientContext());
-        try (LocalCluster cluster =
-                new LocalCluster(
-                        List.of("file", "file"),
-                        directory,
-                        List.of("--strict-reconfig-check=false"),
-                        name -> List.of(),
+        try (ProcessCluster cluster =
+                new ProcessCluster(
+                        ClusterSpec.of(2, directory).flags("--strict-reconfig-check=false"),
                         Optional.of(certificates.files(directory, true)))) {
             cluster.start();
             url = cluster.clientUrl("pd1");

@@ -8,15 +8,15 @@ import static org.pdtoolkit.tests.bench.ScaleClient.range;
 import static org.pdtoolkit.tests.bench.ScaleClient.rule;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.bench.ScaleClient;
-import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.process.ProcessCluster;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * Sends TiDB's requests for a table with the maximum number of partitions to a member with a 256
@@ -31,7 +31,7 @@ class LargeRuleRequestsTest {
 
     @TempDir Path directory;
 
-    private LocalCluster cluster;
+    @AutoClose private ProcessCluster cluster;
     private ScaleClient client;
 
     private static String bundle(int partition, String secondRole) {
@@ -53,13 +53,8 @@ class LargeRuleRequestsTest {
 
     @BeforeEach
     void start() {
-        cluster = new LocalCluster(List.of("file"), directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(1, directory));
         client = new ScaleClient(cluster);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     private void setAll() {

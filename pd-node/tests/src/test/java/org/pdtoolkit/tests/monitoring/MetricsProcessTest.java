@@ -21,15 +21,17 @@ import java.util.TreeSet;
 import java.util.function.DoublePredicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.MetricText;
 import org.pdtoolkit.tests.process.EtcdSession;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.etcdserverpb.LeaseGrantRequest;
 import org.pdtoolkit.wire.etcdserverpb.LeaseRevokeRequest;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
@@ -65,45 +67,30 @@ class MetricsProcessTest {
                             + "|resource_manager_\\w+_per_sec .* abbreviated units");
 
     @TempDir Path directory;
-    private final int port = Ports.free(4);
-    private final List<NodeProcess> processes = new ArrayList<>();
+    @AutoClose private ProcessCluster cluster;
 
-    @AfterEach
-    void stop() {
-        processes.forEach(NodeProcess::close);
+    @BeforeEach
+    void create() {
+        ClusterSpec spec =
+                ClusterSpec.named(List.of("m0"), directory)
+                        .flags("--strict-reconfig-check=false", "--tick-interval=100ms")
+                        .flags("--election-interval=1s", "--snapshot-count=10")
+                        .flags("--snapshot-catchup-entries=1");
+        cluster = new ProcessCluster(spec);
     }
 
-    private String url(int offset) {
-        return "http://127.0.0.1:" + (port + offset);
+    private String url(int member) {
+        return cluster.clientUrl("m" + member);
     }
 
-    private NodeProcess run(String name, String... arguments) {
-        NodeProcess process =
-                new NodeProcess(name, List.of(arguments), directory.resolve(name + ".log"));
-        processes.add(process);
-        process.start();
-        return process;
-    }
-
-    /** Starts member 0, or member 1, which joins it. */
-    private NodeProcess start(int member) {
-        return run(
-                "m" + member,
-                "--name=m" + member,
-                "--data-dir=" + directory.resolve("m" + member),
-                "--client-urls=" + url(2 * member),
-                "--peer-urls=" + url(2 * member + 1),
-                "--initial-cluster=m0=" + url(1) + (member == 0 ? "" : ",m1=" + url(3)),
-                "--initial-cluster-state=" + (member == 0 ? "new" : "existing"),
-                "--strict-reconfig-check=false",
-                "--tick-interval=100ms",
-                "--election-interval=1s",
-                "--snapshot-count=10",
-                "--snapshot-catchup-entries=1");
+    /** Starts m1, which m0 has added. */
+    private NodeProcess startSecond() {
+        String both = cluster.spec().initialCluster() + ",m1=" + cluster.peerUrl("m1");
+        return cluster.start("m1", both, "--initial-cluster-state=existing");
     }
 
     private String scrape(int member) {
-        try (InputStream in = URI.create(url(2 * member) + "/metrics").toURL().openStream()) {
+        try (InputStream in = URI.create(url(member) + "/metrics").toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             // The member is still starting.
@@ -125,25 +112,23 @@ class MetricsProcessTest {
             assertTrue(etcd.kv().put(PutRequest.newBuilder().setKey(KEY).build()).hasHeader());
         }
         MemberAddRequest add =
-                MemberAddRequest.newBuilder().addPeerURLs(url(3)).setIsLearner(true).build();
+                MemberAddRequest.newBuilder()
+                        .addPeerURLs(cluster.peerUrl("m1"))
+                        .setIsLearner(true)
+                        .build();
         return etcd.cluster().memberAdd(add).getMember().getID();
     }
 
     @Test
     void eventsMoveTheMetricsThatTheShippedQueriesRead() throws Exception {
-        NodeProcess first = start(0);
+        NodeProcess first = cluster.start("m0");
         try (EtcdSession etcd = EtcdSession.anonymous(url(0))) {
             long id = addLearner(etcd);
-            NodeProcess second = start(1);
+            NodeProcess second = startSecond();
             NodeProcess stores =
-                    run(
-                            "stores",
-                            "stores",
-                            "--pd=" + url(0),
-                            "--stores=4",
-                            "--regions=400",
-                            "--heartbeat=1",
-                            "--region-heartbeat=1");
+                    cluster.addStores(
+                            "--stores=4", "--regions=400", "--heartbeat=1", "--region-heartbeat=1");
+            stores.start();
             String to = "{To=\"" + Long.toHexString(id) + "\"}";
             long own =
                     etcd.kv()
@@ -204,11 +189,11 @@ class MetricsProcessTest {
     @Test
     @Tag("long")
     void readsWithoutAQuorumAreCounted() {
-        start(0);
+        cluster.start("m0");
         try (EtcdSession etcd = EtcdSession.anonymous(url(0))) {
             MemberPromoteRequest promote =
                     MemberPromoteRequest.newBuilder().setID(addLearner(etcd)).build();
-            NodeProcess second = start(1);
+            NodeProcess second = startSecond();
             Await.until("a promotion", () -> isPromoted(etcd, promote));
             await(1, "etcd_server_is_learner", learner -> learner == 0);
             double slow = value(0, "etcd_server_slow_read_indexes_total");

@@ -9,16 +9,16 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.TestHttp;
 
 /** Checks what clients, doctor and recover see after a slip that could split the cluster. */
@@ -29,19 +29,14 @@ class AdministratorSlipsTest {
 
     @TempDir private Path directory;
     private final TestHttp http = TestHttp.plain();
-    private LocalCluster cluster;
+    @AutoClose private ProcessCluster cluster;
 
     @BeforeEach
     void start() {
-        cluster = new LocalCluster(List.of("file", "file", "file"), directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(3, directory));
         cluster.start();
-        cluster.awaitLeader(Await.LIMIT);
+        cluster.awaitLeader();
         cluster.awaitAll(Await.LIMIT);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test
@@ -49,11 +44,14 @@ class AdministratorSlipsTest {
         LoadingLeaderProcessTest.bootstrap(cluster.endpoints());
         put("pd2");
         cluster.nodes().forEach(NodeProcess::kill);
-        List<String> alone = new ArrayList<>(cluster.arguments(0));
-        alone.removeIf(flag -> flag.matches("--(initial-cluster|data-dir)=.*"));
-        alone.add("--data-dir=" + directory.resolve("empty"));
+
         String url = cluster.clientUrl("pd1");
-        try (NodeProcess empty = new NodeProcess("pd1", alone, directory.resolve("empty.log"))) {
+        try (NodeProcess empty =
+                cluster.add(
+                        "empty",
+                        "--name=pd1",
+                        "--client-urls=" + url,
+                        "--peer-urls=" + cluster.peerUrl("pd1"))) {
             empty.start();
             awaitOk("GET", url + API + "/leader", "");
             cluster.node("pd2").start();
@@ -91,14 +89,14 @@ class AdministratorSlipsTest {
         cluster.node("pd3").kill();
         cluster.node("pd1").kill();
         Path older = directory.resolve("older");
-        copy(data("pd1"), older);
+        copy(cluster.dataDir("pd1"), older);
         cluster.node("pd1").start();
         put("pd2");
         assertTrue(range("pd2").body().contains("kvs"));
         cluster.node("pd1").kill();
         cluster.node("pd2").kill();
-        Files.move(data("pd1"), directory.resolve("newer"));
-        Files.move(older, data("pd1"));
+        Files.move(cluster.dataDir("pd1"), directory.resolve("newer"));
+        Files.move(older, cluster.dataDir("pd1"));
         cluster.node("pd1").start();
         cluster.node("pd3").start();
         awaitOk("POST", cluster.clientUrl("pd3") + "/v3/kv/range", KEY);
@@ -108,7 +106,7 @@ class AdministratorSlipsTest {
         intact.start();
         assertEquals(1, intact.await(Await.SECONDS));
         assertTrue(intact.output().contains("This member's data is unchanged"), intact.output());
-        assertTrue(Files.exists(data("pd2").resolve("lost-data")));
+        assertTrue(Files.exists(cluster.dataDir("pd2").resolve("lost-data")));
         String doctor = pdctl("doctor");
         assertTrue(doctor.contains("the peer is intact"), doctor);
         assertFalse(doctor.contains("CORRUPT"), doctor);
@@ -130,10 +128,6 @@ class AdministratorSlipsTest {
 
     private void awaitOk(String method, String url, String body) {
         Await.value(url, () -> http.outcome(method, url, body), reply -> reply.startsWith("200"));
-    }
-
-    private Path data(String name) {
-        return directory.resolve(name).resolve("data");
     }
 
     private static void copy(Path from, Path to) throws IOException {

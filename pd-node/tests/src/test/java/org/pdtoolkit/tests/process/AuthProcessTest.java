@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.authpb.Permission;
 import org.pdtoolkit.wire.etcdserverpb.AlarmRequest;
 import org.pdtoolkit.wire.etcdserverpb.AlarmType;
@@ -49,9 +50,10 @@ class AuthProcessTest {
     void authIsEnforcedOnEveryMemberAndAfterALeaderKill() {
         List<String> storages = List.of("file", "h2", "file");
         List<String> cheap = List.of("--bcrypt-cost=4");
-        try (LocalCluster cluster = new LocalCluster(storages, directory, cheap)) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(ClusterSpec.of(storages, directory).flags(cheap))) {
             cluster.start();
-            String leader = cluster.awaitLeader(Await.LIMIT);
+            String leader = cluster.awaitLeader();
             List<String> urls = cluster.clientUrls();
             enable(urls.get(0));
             String token = EtcdSession.login(urls.get(0), "alice", "secret");
@@ -59,7 +61,7 @@ class AuthProcessTest {
                 assertAliceMayDoWhatSheMay(url, token);
             }
             cluster.node(leader).kill();
-            String next = cluster.awaitLeader(Await.LIMIT);
+            String next = cluster.awaitLeader();
             String url = cluster.clientUrl(next);
             try (EtcdSession alice = EtcdSession.withToken(url, token)) {
                 EtcdSession.untilServed(Await.LIMIT, () -> alice.kv().put(put("a/1", "2")));
@@ -83,7 +85,7 @@ class AuthProcessTest {
             try (EtcdSession anyone = EtcdSession.withToken(killed, "whatever.7")) {
                 EtcdSession.untilServed(Await.LIMIT, () -> anyone.kv().put(put("z", "1")));
             }
-            cluster.awaitLeader(Await.LIMIT);
+            cluster.awaitLeader();
         }
     }
 
@@ -139,7 +141,8 @@ class AuthProcessTest {
     @Test
     void badInputIsRejectedWithEtcdsErrors() {
         List<String> cheap = List.of("--etcd-only", "--bcrypt-cost=4");
-        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, cheap)) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(ClusterSpec.of(1, directory).flags(cheap))) {
             cluster.start();
             String url = cluster.clientUrls().get(0);
             try (EtcdSession session = EtcdSession.anonymous(url)) {
@@ -248,7 +251,8 @@ class AuthProcessTest {
     void aFullStoreRaisesAnAlarmThatClearsWhenSpaceIsFreed() {
         List<String> quota =
                 List.of("--quota-backend-bytes=16MiB", "--auto-compaction-retention=0");
-        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, quota)) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(ClusterSpec.of(1, directory).flags(quota))) {
             cluster.start();
             try (EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
                 ByteString value = ByteString.copyFrom(new byte[500_000]);

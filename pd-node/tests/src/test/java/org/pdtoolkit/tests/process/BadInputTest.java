@@ -13,16 +13,15 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * Operator mistakes and invalid client input produce a clear error and the right status, and lose
@@ -35,33 +34,29 @@ class BadInputTest {
     @TempDir static Path shared;
 
     /** A one-member cluster, shared by the tests that must not affect it. */
-    private static LocalCluster lone;
+    @AutoClose private static ProcessCluster lone;
 
     @TempDir Path directory;
 
     @BeforeAll
     static void start() {
-        lone = new LocalCluster(List.of("file"), shared, List.of());
+        lone = new ProcessCluster(ClusterSpec.of(1, shared));
         lone.start();
-        lone.awaitLeader(Await.LIMIT);
-    }
-
-    @AfterAll
-    static void stop() {
-        lone.close();
+        lone.awaitLeader();
     }
 
     @Test
     void aFlagTypoGetsASuggestion() {
-        NodeProcess node = run("typo", List.of("--data-dirr=" + directory.resolve("x")));
+        NodeProcess node = lone.start("typo", "--data-dirr=" + directory.resolve("x"));
         assertEquals(2, node.await(Await.SECONDS));
         refusedCleanly(node, "--data-dir");
         assertFalse(Files.exists(directory.resolve("x")));
+        assertFalse(Files.exists(lone.dataDir("typo")));
     }
 
     @Test
     void aPortInUseIsNamedAndTheDataDirStaysUntouched() throws IOException {
-        LocalCluster cluster = new LocalCluster(List.of("file"), directory, List.of());
+        ProcessCluster cluster = new ProcessCluster(ClusterSpec.of(1, directory));
         URI url = URI.create(cluster.clientUrls().get(0));
         try (ServerSocket holder = new ServerSocket()) {
             holder.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), url.getPort()));
@@ -79,7 +74,7 @@ class BadInputTest {
     void aDataDirOfPdIsRefusedAndOursIsMarkedAgainstPd() throws IOException {
         Path data = directory.resolve("pd1").resolve("data");
         Files.createFile(Files.createDirectories(data.resolve("member/snap")).resolve("db"));
-        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, List.of())) {
+        try (ProcessCluster cluster = new ProcessCluster(ClusterSpec.of(1, directory))) {
             cluster.start();
             assertEquals(1, cluster.nodes().get(0).await(Await.SECONDS));
             refusedCleanly(cluster.nodes().get(0), "data directory of pd-server or etcd");
@@ -91,15 +86,8 @@ class BadInputTest {
 
     @Test
     void twoNodesOnOneDataDirAreRefused() {
-        int port = Ports.free(2);
         NodeProcess second =
-                run(
-                        "second",
-                        List.of(
-                                "--name=pd1",
-                                "--data-dir=" + shared.resolve("pd1").resolve("data"),
-                                "--client-urls=http://127.0.0.1:" + port,
-                                "--peer-urls=http://127.0.0.1:" + (port + 1)));
+                lone.start("second", "--name=pd1", "--data-dir=" + lone.dataDir("pd1"));
         assertEquals(1, second.await(Await.SECONDS));
         refusedCleanly(second, shared.resolve("pd1").resolve("data").toString());
         assertTrue(lone.leader().isPresent(), "the first node must be unaffected");
@@ -108,29 +96,24 @@ class BadInputTest {
     /** As in etcd, flags cannot change the identity of the member in an existing data directory. */
     @Test
     void aDataDirKeepsItsMemberWhateverTheFlagsSay() {
-        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, List.of())) {
+        try (ProcessCluster cluster = new ProcessCluster(ClusterSpec.of(1, directory))) {
             cluster.start();
-            cluster.awaitLeader(Await.LIMIT);
+            cluster.awaitLeader();
             NodeProcess node = cluster.nodes().get(0);
             node.stop();
-            int port = Ports.free(2);
-            try (PdEndpoints endpoints = new PdEndpoints(List.of("http://127.0.0.1:" + port));
+            try (PdEndpoints endpoints = new PdEndpoints(List.of(cluster.clientUrl("other")));
                     NodeProcess other =
-                            run(
+                            cluster.start(
                                     "other",
-                                    List.of(
-                                            "--name=pd1",
-                                            "--data-dir="
-                                                    + directory.resolve("pd1").resolve("data"),
-                                            "--client-urls=http://127.0.0.1:" + port,
-                                            "--peer-urls=http://127.0.0.1:" + (port + 1),
-                                            "--initial-cluster-token=other",
-                                            "--initial-cluster-state=existing"))) {
+                                    "--name=pd1",
+                                    "--data-dir=" + cluster.dataDir("pd1"),
+                                    "--initial-cluster-token=other",
+                                    "--initial-cluster-state=existing")) {
                 Await.until("a leader", () -> endpoints.leaderUrl().isPresent());
                 assertTrue(other.isAlive());
             }
             cluster.start();
-            cluster.awaitLeader(Await.LIMIT);
+            cluster.awaitLeader();
         }
     }
 
@@ -169,13 +152,6 @@ class BadInputTest {
             assertTrue(answer.startsWith("HTTP/1.1 421 "), answer);
             assertTrue(answer.contains("client port"), answer);
         }
-    }
-
-    private NodeProcess run(String name, List<String> arguments) {
-        NodeProcess node =
-                new NodeProcess(name, new ArrayList<>(arguments), directory.resolve(name + ".log"));
-        node.start();
-        return node;
     }
 
     private static void refusedCleanly(NodeProcess node, String mention) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 
 /**
@@ -35,7 +36,7 @@ class CertificateChangesTest {
 
     @TempDir private Path folder;
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
-    private LocalCluster cluster;
+    private ProcessCluster cluster;
 
     private static X509Bundle authority(String name) throws Exception {
         return valid(name, 900).setIsCertificateAuthority(true).buildSelfSigned();
@@ -106,18 +107,15 @@ class CertificateChangesTest {
         for (String name : NAMES) {
             write(name, valid(name, name.equals("admin") ? 700 : 5).buildIssuedBy(old));
         }
-        try (LocalCluster members =
-                        new LocalCluster(
-                                List.of("file", "file", "file"),
-                                folder,
-                                Elections.slowWith(),
-                                name -> List.of(),
-                                Optional.of(files("pd")));
-                PdEndpoints endpoints =
-                        new PdEndpoints(members.clientUrls(), Optional.of(files("admin")));
-                NodeProcess stores = stores(members);
-                TsoClient client = new TsoClient(endpoints, 1)) {
+        ClusterSpec spec =
+                ClusterSpec.of(3, folder)
+                        .flags(Elections.SLOW)
+                        .flags(ProcessCluster.flags(files("pd")));
+        try (ProcessCluster members = new ProcessCluster(spec, Optional.of(files("admin")));
+                TsoClient client = new TsoClient(members.endpoints(), 1)) {
             cluster = members;
+            PdEndpoints endpoints = cluster.endpoints();
+            NodeProcess stores = stores();
             cluster.start();
             endpoints.awaitServingLeader();
             stores.start();
@@ -141,15 +139,11 @@ class CertificateChangesTest {
         for (String name : NAMES) {
             write(name, valid(name, 700).buildIssuedBy(authority));
         }
-        List<String> flags = new ArrayList<>(LocalCluster.flags(files("pd")));
-        flags.add("--client-cert-allowed-cn=admin");
-        try (LocalCluster member =
-                new LocalCluster(
-                        List.of("file"),
-                        folder,
-                        name -> List.of(),
-                        Optional.of(files("admin")),
-                        name -> flags)) {
+        ClusterSpec spec =
+                ClusterSpec.of(1, folder)
+                        .flags(ProcessCluster.flags(files("pd")))
+                        .flags("--client-cert-allowed-cn=admin");
+        try (ProcessCluster member = new ProcessCluster(spec, Optional.of(files("admin")))) {
             cluster = member;
             cluster.start();
             Await.until("the member", () -> pdctl("wait ready").exitCode() == 0);
@@ -161,16 +155,10 @@ class CertificateChangesTest {
         }
     }
 
-    private NodeProcess stores(LocalCluster members) {
-        List<String> arguments =
-                new ArrayList<>(
-                        List.of(
-                                "stores",
-                                "--heartbeat=1",
-                                "--dir=" + folder.resolve("stores"),
-                                "--pd=" + String.join(",", members.clientUrls())));
-        arguments.addAll(LocalCluster.flags(files("tikv")));
-        return new NodeProcess("stores", arguments, folder.resolve("stores.log"));
+    private NodeProcess stores() {
+        List<String> flags = new ArrayList<>(ProcessCluster.flags(files("tikv")));
+        flags.addAll(List.of("--heartbeat=1", "--dir=" + folder.resolve("stores")));
+        return cluster.addStores(flags.toArray(String[]::new));
     }
 
     private void renew(X509Bundle authority, NodeProcess stores) throws Exception {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.TestHttp;
 
 /** Runs a member through its launcher on a host that has limits, and changes under the member. */
@@ -35,29 +35,20 @@ class ChangingHostTest {
         Path config = Files.writeString(directory.resolve("pd.toml"), "");
         // The machine's own name is not in this file.
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
-        int port = Ports.free(2);
-        String url = "http://127.0.0.1:" + port;
-        List<String> command =
-                List.of(
-                        "bash",
-                        "-c",
-                        "ulimit -n 600 && exec ../../scripts/pd-node \"$@\"",
-                        "pd-node",
-                        "--name=pd1",
-                        "--config=" + config,
-                        "--data-dir=" + directory.resolve("data"),
-                        "--client-urls=" + url,
-                        "--peer-urls=http://127.0.0.1:" + (port + 1));
-        try (NodeProcess node =
-                new NodeProcess("pd1", directory.resolve("log"), command)
-                        .with(
-                                Map.of(
-                                        "PD_NODE_DIST", lib.getParent().toString(),
-                                        "JAVA_HOME", System.getProperty("java.home"),
-                                        "PD_NODE_JAVA_OPTS",
-                                                "-Xmx900m -XX:TieredStopAtLevel=1"
-                                                        + " -Djdk.net.hosts.file="
-                                                        + hosts))) {
+        String limited = "ulimit -n 600 && exec ../../scripts/pd-node \"$@\"";
+        ClusterSpec spec = ClusterSpec.of(0, directory).program("bash", "-c", limited, "pd-node");
+        int port = spec.clientPort("pd1");
+        String url = spec.clientUrl("pd1");
+        try (ProcessCluster cluster = new ProcessCluster(spec)) {
+            NodeProcess node = cluster.add("pd1", "--config=" + config);
+            node.with(
+                    Map.of(
+                            "PD_NODE_DIST",
+                            lib.getParent().toString(),
+                            "JAVA_HOME",
+                            System.getProperty("java.home"),
+                            "PD_NODE_JAVA_OPTS",
+                            "-Xmx900m -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + hosts));
             node.start();
             TestHttp http = TestHttp.plain();
             node.awaitWhileAlive(

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.tests.bench.FailoverBench;
 import org.pdtoolkit.tests.bench.FailoverBench.Plan;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * Tests a three-member cluster with restarts, kill -9, pauses, leader transfers and a member that
@@ -33,7 +34,7 @@ class ClusterProcessTest {
 
     private static final int WRITES_BEHIND = 250;
 
-    private LocalCluster cluster;
+    @AutoClose private ProcessCluster cluster;
 
     /**
      * Returns the storage backend of each member. With mixed backends, the tests use each backend
@@ -45,13 +46,8 @@ class ClusterProcessTest {
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        cluster = new LocalCluster(storages(), directory, FLAGS);
+        cluster = new ProcessCluster(ClusterSpec.of(storages(), directory).flags(FLAGS));
         cluster.start();
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     /**
@@ -103,7 +99,7 @@ class ClusterProcessTest {
         // Kill the third member, so that every write needs the acknowledgement of the member that
         // has just caught up.
         third.kill();
-        cluster.awaitLeader(Await.LIMIT);
+        cluster.awaitLeader();
         assertEquals(List.of(), writer.lost());
         third.start();
         cluster.awaitAll(Await.LIMIT);

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
@@ -66,13 +67,13 @@ class ContainmentProcessTest {
 
     @TempDir static Path directory;
 
-    private static LocalCluster cluster;
+    @AutoClose private static ProcessCluster cluster;
     private static RequestHeader header;
 
     @BeforeAll
     static void start() {
         Pdctl.assumePackaged();
-        cluster = new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(List.of("file", "h2", "file"), directory));
         cluster.start();
         long id = cluster.endpoints().awaitMembers(leaderUrl()).getHeader().getClusterId();
         header = RequestHeader.newBuilder().setClusterId(id).build();
@@ -92,15 +93,8 @@ class ContainmentProcessTest {
         EtcdSession.untilServed(Await.LIMIT, () -> leader().bootstrap(request));
     }
 
-    @AfterAll
-    static void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
-    }
-
     private static String leaderUrl() {
-        return cluster.clientUrl(cluster.awaitLeader(Await.LIMIT));
+        return cluster.leaderUrl();
     }
 
     private static PDGrpc.PDBlockingStub leader() {
@@ -127,8 +121,7 @@ class ContainmentProcessTest {
     }
 
     private static void changeLeader() {
-        cluster.transferLeader(
-                cluster.awaitLeader(Await.LIMIT).equals("pd1") ? "pd2" : "pd1", Await.LIMIT);
+        cluster.transferLeader(cluster.awaitLeader().equals("pd1") ? "pd2" : "pd1", Await.LIMIT);
     }
 
     private static long count(EtcdSession etcd, String prefix) {
@@ -240,7 +233,7 @@ class ContainmentProcessTest {
      * @return false if the request failed before that, as it may when a busy leader steps down
      */
     private static boolean killLeaderDuring(String body) {
-        String leader = cluster.awaitLeader(Await.LIMIT);
+        String leader = cluster.awaitLeader();
         String url = cluster.clientUrl(leader) + API + "config/region-label/rules";
         CompletableFuture<HttpResponse<String>> patch =
                 HTTP.client()

@@ -12,12 +12,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 
 /**
@@ -38,19 +39,17 @@ class DryRunProcessTest {
                     "operator show admin");
 
     @TempDir Path directory;
-    private LocalCluster cluster;
+    @AutoClose private ProcessCluster cluster;
     private NodeProcess stores;
 
     @BeforeEach
     void start() {
         Pdctl.assumePackaged();
-        cluster = new HostedCluster(1, directory, Elections.SLOW);
+        cluster = new ProcessCluster(ClusterSpec.of(1, directory).hosted().flags(Elections.SLOW));
         cluster.start();
-        cluster.awaitLeader(Await.LIMIT);
-        List<String> arguments =
-                List.of(
-                        "stores",
-                        "--pd=" + cluster.clientUrls().get(0),
+        cluster.awaitLeader();
+        stores =
+                cluster.addStores(
                         "--stores=3",
                         "--zones=3",
                         "--regions=4",
@@ -58,19 +57,8 @@ class DryRunProcessTest {
                         "--write-mib=0",
                         "--heartbeat=1",
                         "--region-heartbeat=1");
-        stores = new NodeProcess("stores", arguments, directory.resolve("stores.log"));
         stores.start();
         Await.until("the stores", () -> stores.output().contains("have joined"));
-    }
-
-    @AfterEach
-    void stop() {
-        if (stores != null) {
-            stores.close();
-        }
-        if (cluster != null) {
-            cluster.close();
-        }
     }
 
     private static List<String> table() throws IOException {

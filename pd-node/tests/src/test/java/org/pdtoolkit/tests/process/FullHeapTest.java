@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.etcdserverpb.AlarmRequest;
 import org.pdtoolkit.wire.etcdserverpb.CompactionRequest;
 import org.pdtoolkit.wire.etcdserverpb.DeleteRangeRequest;
@@ -60,7 +61,8 @@ class FullHeapTest {
      */
     @Test
     void anAsynchronousCompactionFreesSpaceWithoutFurtherWrites() {
-        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, ALONE);
+        try (ProcessCluster cluster =
+                        new ProcessCluster(ClusterSpec.of(1, directory).flags(ALONE));
                 EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
             cluster.start();
             EtcdSession.untilServed(Await.LIMIT, () -> session.kv().range(keys(1)));
@@ -89,8 +91,11 @@ class FullHeapTest {
 
     private void fillEmptyAndFillAgain(
             String storage, List<String> arguments, List<String> jvmFlags, int valueBytes) {
-        try (LocalCluster cluster =
-                new LocalCluster(List.of(storage), directory, arguments, name -> jvmFlags)) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(
+                        ClusterSpec.of(List.of(storage), directory)
+                                .flags(arguments)
+                                .jvmFlags(name -> jvmFlags))) {
             cluster.start();
             NodeProcess node = cluster.nodes().get(0);
             long written;

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 
 /**
@@ -57,7 +58,7 @@ class GeneratedRotationsTest {
     /** Every member always trusts it, so that pdctl can ask. */
     private X509Bundle adminCa;
 
-    private LocalCluster cluster;
+    private ProcessCluster cluster;
 
     private static CertificateBuilder valid(String name) {
         return new CertificateBuilder()
@@ -107,17 +108,11 @@ class GeneratedRotationsTest {
             issue(name, both.get(0));
             trust(name, random.nextBoolean() ? both : both.subList(0, 1));
         }
-        try (LocalCluster members =
-                new LocalCluster(
-                        List.of("file", "file", "file"),
-                        folder,
-                        name -> List.of(),
-                        Optional.of(files("admin")),
-                        name ->
-                                Stream.concat(
-                                                Elections.slowWith().stream(),
-                                                LocalCluster.flags(files(name)).stream())
-                                        .toList())) {
+        ClusterSpec spec =
+                ClusterSpec.of(3, folder)
+                        .flags(Elections.SLOW)
+                        .flags(name -> ProcessCluster.flags(files(name)));
+        try (ProcessCluster members = new ProcessCluster(spec, Optional.of(files("admin")))) {
             cluster = members;
             cluster.start();
             Await.until("the members", () -> pdctl("wait ready --members 3").exitCode() == 0);

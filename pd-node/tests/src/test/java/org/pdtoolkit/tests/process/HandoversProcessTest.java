@@ -9,13 +9,14 @@ import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MemberRemoveRequest;
@@ -48,7 +49,7 @@ class HandoversProcessTest {
     }
 
     @TempDir private Path directory;
-    private LocalCluster cluster;
+    @AutoClose private ProcessCluster cluster;
     private PlainClient client;
     private String old;
     private String other;
@@ -57,14 +58,13 @@ class HandoversProcessTest {
     void start() {
         // With this window, a successor that starts at its end is minutes ahead of the clock.
         cluster =
-                new LocalCluster(
-                        List.of("file", "h2", "file"),
-                        directory,
-                        List.of(
-                                "--tso-save-interval=10m",
-                                "--leader-priority-check-interval=1s",
-                                "--strict-reconfig-check=false",
-                                "--election-interval=3s"));
+                new ProcessCluster(
+                        ClusterSpec.of(List.of("file", "h2", "file"), directory)
+                                .flags(
+                                        "--tso-save-interval=10m",
+                                        "--leader-priority-check-interval=1s",
+                                        "--strict-reconfig-check=false",
+                                        "--election-interval=3s"));
         cluster.start();
         client = new PlainClient(cluster);
         client.bootstrap();
@@ -75,13 +75,8 @@ class HandoversProcessTest {
                             client.send(node.name(), "GET", "/pd/api/v2/ready", "")
                                     .startsWith("200"));
         }
-        old = cluster.awaitLeader(Await.LIMIT);
+        old = cluster.awaitLeader();
         other = old.equals("pd1") ? "pd2" : "pd1";
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @ParameterizedTest

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.metapb.Region;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
@@ -69,7 +70,7 @@ class HealthVerdictsTest {
             """;
 
     @TempDir static Path directory;
-    private static LocalCluster cluster;
+    private static ProcessCluster cluster;
     private static ScriptedStores stores;
     private static RewritingRelay relay;
     private static int live = 5;
@@ -77,7 +78,7 @@ class HealthVerdictsTest {
     @BeforeAll
     static void start() throws IOException, InterruptedException, StatusException {
         Pdctl.assumePackaged();
-        cluster = new LocalCluster(List.of("file"), directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(1, directory));
         cluster.start();
         stores = new ScriptedStores(cluster, live);
         relay = new RewritingRelay(cluster.clientUrls().get(0));
@@ -201,7 +202,7 @@ class HealthVerdictsTest {
     void aNewLeaderWithoutRegionHeartbeats() {
         cluster.nodes().get(0).stop();
         cluster.start();
-        cluster.awaitLeader(Await.LIMIT);
+        cluster.awaitLeader();
         live = 5;
         Await.until("the stores", () -> run("store 5").contains(" Up "));
         assertVerdicts(2);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RegionHeartbeatRequest;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
@@ -37,7 +38,7 @@ class IncidentHistoryTest {
     private static final Duration PRECISION = Duration.ofSeconds(1);
 
     @TempDir private Path directory;
-    @AutoClose private LocalCluster cluster;
+    @AutoClose private ProcessCluster cluster;
 
     private final Map<Long, Long> slowScores = new HashMap<>();
     private final Set<Long> full = new HashSet<>();
@@ -50,8 +51,10 @@ class IncidentHistoryTest {
     void everyStepOutlivesTheLeaderThatRecordedIt() throws Exception {
         Pdctl.assumePackaged();
         cluster =
-                LocalCluster.ofDatacentres(
-                        Map.of("pd1", "dc", "pd2", "dc", "pd3", "dc"), directory);
+                new ProcessCluster(
+                        ClusterSpec.of(3, directory)
+                                .jvmFlags(name -> List.of("-Xms64m", "-Xmx192m"))
+                                .flags("--enable-local-tso=true", "--zone=dc"));
         cluster.start();
         // Schedulers run only once the regions have reported.
         RegionHeartbeatRequest.Builder report = RegionHeartbeatRequest.newBuilder();
@@ -59,7 +62,7 @@ class IncidentHistoryTest {
         report.getRegionBuilder().setId(100).addPeers(report.getLeader());
         report.getRegionBuilder().getRegionEpochBuilder().setVersion(1).setConfVer(1);
         new ScriptedStores(cluster, 5).reportRegions(List.of(report.build()), 1);
-        String leader = cluster.awaitLeader(Await.LIMIT);
+        String leader = cluster.awaitLeader();
         Await.until("an allocator", () -> cluster.endpoints().allocatorUrl("dc").isPresent());
         pdctl("tso", "allocators", "transfer", "dc", leader);
         Await.until(
@@ -90,7 +93,7 @@ class IncidentHistoryTest {
         Instant killed = Instant.now();
         cluster.node(leader).kill();
         delete(directory.resolve(leader));
-        cluster.awaitLeader(Await.LIMIT);
+        cluster.awaitLeader();
         await(killed, "is now the PD leader (" + leader + " crashed");
         await(killed, "allocator of dc (" + leader + " stopped or lost its lease");
         step(() -> full.clear(), "store 4 is no longer full", "store 4 is no longer low on space");
@@ -127,7 +130,7 @@ class IncidentHistoryTest {
     }
 
     private void heartbeats() {
-        String url = cluster.clientUrl(cluster.awaitLeader(Await.LIMIT));
+        String url = cluster.leaderUrl();
         RequestHeader.Builder header =
                 RequestHeader.newBuilder().setClusterId(cluster.endpoints().clusterId());
         for (long id = 1; id <= 5; id++) {

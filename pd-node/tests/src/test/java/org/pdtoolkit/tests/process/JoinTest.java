@@ -7,17 +7,16 @@ import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.Member;
 import org.pdtoolkit.wire.etcdserverpb.MemberAddRequest;
@@ -31,23 +30,16 @@ class JoinTest {
 
     @TempDir Path directory;
 
-    private LocalCluster cluster;
+    @AutoClose private ProcessCluster cluster;
     private String clientUrl;
-    private final List<NodeProcess> joined = new ArrayList<>();
 
     @BeforeEach
     void startTheFirst() {
-        cluster = new LocalCluster(List.of("file"), directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(1, directory));
         cluster.start();
-        cluster.awaitLeader(Await.LIMIT);
+        cluster.awaitLeader();
         clientUrl = cluster.clientUrls().get(0);
         Await.until("the first member's name", () -> isVoter("pd1"));
-    }
-
-    @AfterEach
-    void stop() {
-        joined.forEach(NodeProcess::close);
-        cluster.close();
     }
 
     private ClusterGrpc.ClusterBlockingStub members() {
@@ -63,30 +55,8 @@ class JoinTest {
         return list().stream().anyMatch(m -> m.getName().equals(name) && !m.getIsLearner());
     }
 
-    private Path dataDir(String name) {
-        return directory.resolve(name).resolve("data");
-    }
-
-    /** Returns a member with {@code join} as the value of {@code --join}. */
-    private NodeProcess member(String name, int port, String join) {
-        NodeProcess node =
-                new NodeProcess(
-                        name,
-                        new ArrayList<>(
-                                List.of(
-                                        "--name=" + name,
-                                        "--data-dir=" + dataDir(name),
-                                        "--client-urls=http://127.0.0.1:" + port,
-                                        "--peer-urls=http://127.0.0.1:" + (port + 1),
-                                        "--join=" + join)),
-                        directory.resolve(name + ".log"));
-        joined.add(node);
-        return node;
-    }
-
     private NodeProcess startedMember(String name) {
-        NodeProcess node = member(name, Ports.free(2), clientUrl);
-        node.start();
+        NodeProcess node = cluster.start(name, "--join=" + clientUrl);
         awaitVoter(node);
         return node;
     }
@@ -113,7 +83,7 @@ class JoinTest {
     }
 
     private void wipe(String name) throws IOException {
-        try (Stream<Path> paths = Files.walk(dataDir(name))) {
+        try (Stream<Path> paths = Files.walk(cluster.dataDir(name))) {
             for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }
@@ -154,9 +124,7 @@ class JoinTest {
     }
 
     private void joiningOneselfIsForbidden() {
-        int port = Ports.free(2);
-        NodeProcess node = member("self", port, "http://127.0.0.1:" + port);
-        node.start();
+        NodeProcess node = cluster.start("self", "--join=" + cluster.clientUrl("self"));
         refused(node, "join self is forbidden");
     }
 
@@ -171,21 +139,19 @@ class JoinTest {
         return second;
     }
 
-    /**
-     * Adds a member to the member list without starting it, and returns its peer URL. Its ports
-     * start at {@code port}.
-     */
-    private String added(int port) {
-        String peerUrl = "http://127.0.0.1:" + (port + 1);
+    /** Adds pd2 to the member list without starting it, and returns its peer URL. */
+    private String added() {
+        String peerUrl = cluster.peerUrl("pd2");
         members().memberAdd(MemberAddRequest.newBuilder().addPeerURLs(peerUrl).build());
         return peerUrl;
     }
 
     /** Writes the {@code join} file that a joining member persists once it has been added. */
     private void writeJoinFile(String peerUrl) throws IOException {
-        Files.createDirectories(dataDir("pd2"));
+        Files.createDirectories(cluster.dataDir("pd2"));
         Files.writeString(
-                dataDir("pd2").resolve("join"), "pd1=" + peerUrl("pd1") + ",pd2=" + peerUrl);
+                cluster.dataDir("pd2").resolve("join"),
+                "pd1=" + cluster.peerUrl("pd1") + ",pd2=" + peerUrl);
     }
 
     /**
@@ -195,11 +161,10 @@ class JoinTest {
      */
     @Test
     void aMemberThatCrashedAfterBeingAddedResumesAndWaitsForTheCluster() throws IOException {
-        int port = Ports.free(2);
-        writeJoinFile(added(port));
+
+        writeJoinFile(added());
         cluster.node("pd1").pause();
-        NodeProcess node = member("pd2", port, clientUrl);
-        node.start();
+        NodeProcess node = cluster.start("pd2", "--join=" + clientUrl);
         Await.value(
                 "a failed attempt to join",
                 node::output,
@@ -215,10 +180,9 @@ class JoinTest {
      */
     @Test
     void aMemberThatMissedTheAddResponseReusesItsEntry() {
-        int port = Ports.free(2);
-        added(port);
-        NodeProcess node = member("pd2", port, clientUrl);
-        node.start();
+
+        added();
+        NodeProcess node = cluster.start("pd2", "--join=" + clientUrl);
         awaitVoter(node);
         assertEquals(2, list().size());
     }
@@ -230,8 +194,7 @@ class JoinTest {
     private void anotherMemberThatHasNotStartedKeepsNewOnesOut() {
         members()
                 .memberAdd(MemberAddRequest.newBuilder().addPeerURLs("http://127.0.0.1:1").build());
-        NodeProcess node = member("pd2", Ports.free(2), clientUrl);
-        node.start();
+        NodeProcess node = cluster.start("pd2", "--join=" + clientUrl);
         refused(node, "there is a member that has not joined successfully");
     }
 
@@ -262,34 +225,14 @@ class JoinTest {
     private void aMemberWithDataIgnoresTheJoinUrl(NodeProcess node) {
         node.stop();
         NodeProcess again =
-                new NodeProcess(
+                cluster.start(
                         "again",
-                        new ArrayList<>(
-                                List.of(
-                                        "--name=pd2",
-                                        "--data-dir=" + dataDir("pd2"),
-                                        "--client-urls=http://127.0.0.1:" + Ports.free(1),
-                                        "--peer-urls=" + peerUrl("pd2"),
-                                        "--join=http://127.0.0.1:1")),
-                        directory.resolve("again.log"));
-        joined.add(again);
-        again.start();
+                        "--name=pd2",
+                        "--data-dir=" + cluster.dataDir("pd2"),
+                        "--peer-urls=" + cluster.peerUrl("pd2"),
+                        "--join=http://127.0.0.1:1");
         Await.until(
                 "its leader", () -> !again.isAlive() || again.output().contains("raft leader: "));
         assertTrue(again.isAlive(), again.output());
-    }
-
-    private String peerUrl(String name) {
-        return list(false).stream()
-                .filter(m -> m.getName().equals(name))
-                .findFirst()
-                .orElseThrow()
-                .getPeerURLs(0);
-    }
-
-    private List<Member> list(boolean linearizable) {
-        return members()
-                .memberList(MemberListRequest.newBuilder().setLinearizable(linearizable).build())
-                .getMembersList();
     }
 }

@@ -14,9 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +25,7 @@ import org.pdtoolkit.net.support.KeyType;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * Runs a cluster with one member for each type of key, and calls it with each type. It does so on
@@ -38,9 +37,8 @@ class KeyTypesTest {
 
     @TempDir Path directory;
 
-    private final List<NodeProcess> members = new ArrayList<>();
+    @AutoClose private ProcessCluster cluster;
     private Map<KeyType, TlsFiles> keys;
-    private int firstPort;
 
     static Stream<Arguments> platforms() {
         return Stream.of(System.getProperty("java.home"), System.getenv("OTHER_JAVA_HOME"))
@@ -48,21 +46,23 @@ class KeyTypesTest {
                 .flatMap(java -> Stream.of(Arguments.of(java, true), Arguments.of(java, false)));
     }
 
-    @AfterEach
-    void stop() {
-        members.forEach(NodeProcess::close);
-    }
-
     @ParameterizedTest
     @MethodSource("platforms")
     void membersClientsAndPdctlMayHaveEachTypeOfKey(String java, boolean nativeCrypto)
             throws Exception {
         keys = KeyType.issueAll(directory);
-        firstPort = Ports.free(2 * keys.size());
-        for (KeyType type : KeyType.values()) {
-            start(type, java, nativeCrypto);
+        ClusterSpec spec =
+                ClusterSpec.named(
+                                Stream.of(KeyType.values()).map(KeyType::name).toList(), directory)
+                        .program(SCRIPTS.resolve("pd-node").toString())
+                        .flags(name -> ProcessCluster.flags(keys.get(KeyType.valueOf(name))));
+        cluster = new ProcessCluster(spec.https());
+        String options =
+                "-Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dpd.tls.native=" + nativeCrypto;
+        for (NodeProcess member : cluster.nodes()) {
+            member.with(Map.of("JAVA_HOME", java, "PD_NODE_JAVA_OPTS", options)).start();
         }
-        for (NodeProcess member : members) {
+        for (NodeProcess member : cluster.nodes()) {
             member.awaitOutput(nativeCrypto ? "TLS uses native" : "TLS uses the JDK's");
         }
         for (KeyType member : KeyType.values()) {
@@ -83,61 +83,24 @@ class KeyTypesTest {
         }
     }
 
-    private String url(KeyType type, int offset) {
-        int index = List.of(KeyType.values()).indexOf(type);
-        return "https://127.0.0.1:" + (firstPort + 2 * index + offset);
-    }
-
-    private List<String> command(String program, KeyType type, String... words) {
-        TlsFiles files = keys.get(type);
-        List<String> command = new ArrayList<>(List.of(SCRIPTS.resolve(program).toString()));
-        command.add("--cacert=" + files.authority().orElseThrow());
-        command.add("--cert=" + files.certificate());
-        command.add("--key=" + files.key());
-        command.addAll(List.of(words));
-        return command;
-    }
-
-    private void start(KeyType type, String java, boolean nativeCrypto) {
-        String cluster =
-                Stream.of(KeyType.values())
-                        .map(each -> each + "=" + url(each, 1))
-                        .collect(Collectors.joining(","));
-        List<String> command =
-                command(
-                        "pd-node",
-                        type,
-                        "--name=" + type,
-                        "--data-dir=" + directory.resolve("data-" + type),
-                        "--client-urls=" + url(type, 0),
-                        "--peer-urls=" + url(type, 1),
-                        "--initial-cluster=" + cluster);
-        String options =
-                "-Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dpd.tls.native=" + nativeCrypto;
-        NodeProcess member =
-                new NodeProcess(type.name(), directory.resolve(type + ".log"), command)
-                        .with(Map.of("JAVA_HOME", java, "PD_NODE_JAVA_OPTS", options));
-        members.add(member);
-        member.start();
-    }
-
     private HttpClient client(KeyType type) {
         return HttpClient.newBuilder().sslContext(TlsContexts.jdkClient(keys.get(type))).build();
     }
 
     private int get(HttpClient client, KeyType member, String path) throws Exception {
-        URI uri = URI.create(url(member, 0) + "/pd/api/v1/" + path);
+        URI uri = URI.create(cluster.clientUrl(member.name()) + "/pd/api/v1/" + path);
         HttpRequest request = HttpRequest.newBuilder(uri).timeout(Await.LIMIT).build();
         return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 
     /** Returns the members, and the classes that pdctl has loaded. */
     private String pdctl(String java, KeyType type) throws Exception {
-        ProcessBuilder builder =
-                new ProcessBuilder(command("pdctl", type, "--timeout=2m", "member"))
-                        .redirectErrorStream(true);
+        List<String> command = new ArrayList<>(List.of(SCRIPTS.resolve("pdctl").toString()));
+        command.addAll(ProcessCluster.flags(keys.get(type)));
+        command.addAll(List.of("--timeout=2m", "member"));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", java);
-        builder.environment().put("PD_ADDR", url(type, 0));
+        builder.environment().put("PD_ADDR", cluster.clientUrl(type.name()));
         builder.environment().put("_JAVA_OPTIONS", "-Xlog:class+load");
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

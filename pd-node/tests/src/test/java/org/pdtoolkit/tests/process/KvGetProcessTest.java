@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.authpb.Permission;
 import org.pdtoolkit.wire.etcdserverpb.AuthEnableRequest;
 import org.pdtoolkit.wire.etcdserverpb.AuthRoleAddRequest;
@@ -61,9 +62,10 @@ class KvGetProcessTest {
         Pdctl.assumePackaged();
         Path config = Files.writeString(directory.resolve("pd.toml"), "");
         List<String> flags = List.of("--config=" + config, "--bcrypt-cost=4");
-        try (LocalCluster cluster = new HostedCluster(1, directory, flags)) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(ClusterSpec.of(1, directory).hosted().flags(flags))) {
             cluster.start();
-            cluster.awaitLeader(Await.LIMIT);
+            cluster.awaitLeader();
             try (EtcdSession session = EtcdSession.anonymous(cluster.clientUrls().get(0))) {
                 putKeys(session);
                 enableAuthentication(session);
@@ -94,7 +96,7 @@ class KvGetProcessTest {
     }
 
     /** Runs a script, again if the member was not serving. */
-    private String run(LocalCluster cluster, String commands) throws IOException {
+    private String run(ProcessCluster cluster, String commands) throws IOException {
         Path password = Files.writeString(directory.resolve("password"), "secret");
         Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
         String text = commands.replace("--user", "--password-file '" + password + "' --user");

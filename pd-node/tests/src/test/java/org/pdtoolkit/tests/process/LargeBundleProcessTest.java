@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.JsonTree;
 
@@ -29,19 +30,12 @@ class LargeBundleProcessTest {
     void aCheckThatListsEveryRegionIsCutAndSaysSo() {
         Pdctl.assumePackaged();
         String file = directory.resolve("b.zip").toString();
-        try (LocalCluster cluster = new LocalCluster(List.of("file"), directory, Elections.SLOW);
-                NodeProcess stores =
-                        new NodeProcess(
-                                "stores",
-                                List.of(
-                                        "stores",
-                                        "--pd=" + cluster.clientUrls().get(0),
-                                        "--regions=" + REGIONS,
-                                        "--region-mib=1",
-                                        "--write-mib=0"),
-                                directory.resolve("stores"))) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(ClusterSpec.of(1, directory).flags(Elections.SLOW))) {
+            NodeProcess stores =
+                    cluster.addStores("--regions=" + REGIONS, "--region-mib=1", "--write-mib=0");
             cluster.start();
-            cluster.awaitLeader(Await.LIMIT);
+            cluster.awaitLeader();
             stores.start();
             Await.until("all regions", () -> regionCount(cluster) >= REGIONS);
             AtomicReference<String> saved = new AtomicReference<>();
@@ -74,7 +68,7 @@ class LargeBundleProcessTest {
                 run(24, "--bundle", file, "region", "--jq=.count"));
     }
 
-    private static long regionCount(LocalCluster cluster) {
+    private static long regionCount(ProcessCluster cluster) {
         URI uri = URI.create(cluster.clientUrls().get(0) + "/pd/api/v1/regions/count");
         try (InputStream in = uri.toURL().openStream()) {
             return (Long) ((Map<?, ?>) JsonTree.parse(Bytes.wrap(in.readAllBytes()))).get("count");

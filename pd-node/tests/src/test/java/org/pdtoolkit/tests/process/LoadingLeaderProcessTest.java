@@ -24,12 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.pdapi.access.ApiRoute;
 import org.pdtoolkit.pdapi.access.EndpointTable;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceGrpc;
 import org.pdtoolkit.wire.meta_storagepb.GetRequest;
@@ -51,21 +53,13 @@ class LoadingLeaderProcessTest {
                     + " peers { id: 3 store_id: 1 } }";
 
     @TempDir private Path directory;
-    private final int port = Ports.free(2);
-    private final String url = "http://127.0.0.1:" + port;
+    @AutoClose private ProcessCluster cluster;
+    private String url;
 
-    private NodeProcess start() {
-        NodeProcess node =
-                new NodeProcess(
-                        "pd1",
-                        List.of(
-                                "--name=pd1",
-                                "--data-dir=" + directory.resolve("pd1"),
-                                "--client-urls=" + url,
-                                "--peer-urls=http://127.0.0.1:" + (port + 1)),
-                        directory.resolve("pd1.log"));
-        node.start();
-        return node;
+    @BeforeEach
+    void create() {
+        cluster = new ProcessCluster(ClusterSpec.of(1, directory));
+        url = cluster.clientUrl("pd1");
     }
 
     /** Bootstraps with one region, and reports a change of it, which makes the members store it. */
@@ -87,10 +81,10 @@ class LoadingLeaderProcessTest {
     }
 
     private void bootstrap() throws Exception {
-        try (NodeProcess node = start();
+        try (NodeProcess node = cluster.start("pd1");
                 PdEndpoints pd = new PdEndpoints(List.of(url))) {
             bootstrap(pd);
-            HeldRegions.awaitFiles(directory.resolve("pd1"));
+            HeldRegions.awaitFiles(cluster.dataDir("pd1"));
             node.kill();
         }
     }
@@ -222,8 +216,8 @@ class LoadingLeaderProcessTest {
     @Test
     void itServesWhatNeedsNoRegionAndPdctlNamesTheLoad() throws Exception {
         bootstrap();
-        HeldRegions held = new HeldRegions(List.of(directory.resolve("pd1")));
-        NodeProcess node = start();
+        HeldRegions held = new HeldRegions(List.of(cluster.dataDir("pd1")));
+        NodeProcess node = cluster.start("pd1");
         try (held;
                 node;
                 PdEndpoints pd = new PdEndpoints(List.of(url))) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.TestHttp;
 
 /** Tests local TSO under load, with real processes in three datacentres. */
@@ -23,7 +24,7 @@ class LocalTsoProcessTest {
 
     @TempDir Path directory;
 
-    private LocalCluster cluster;
+    private ProcessCluster cluster;
     private final Map<String, String> places = new LinkedHashMap<>();
 
     /** One client for global timestamps, followed by one per datacentre. */
@@ -44,10 +45,15 @@ class LocalTsoProcessTest {
         for (int i = 0; i < members; i++) {
             places.put("pd" + (i + 1), DATACENTRES.get(i % DATACENTRES.size()));
         }
-        cluster = LocalCluster.ofDatacentres(places, directory);
+        ClusterSpec spec =
+                ClusterSpec.of(members, directory)
+                        .jvmFlags(name -> List.of("-Xms64m", "-Xmx192m"))
+                        .flags("--enable-local-tso=true")
+                        .flags(name -> List.of("--zone=" + places.get(name)));
+        cluster = new ProcessCluster(spec);
         try {
             cluster.start();
-            cluster.awaitLeader(Await.LIMIT);
+            cluster.awaitLeader();
             for (String each : DATACENTRES) {
                 Await.until(
                         "local allocator in " + each,

@@ -9,12 +9,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Ports;
 
 /**
@@ -27,6 +29,16 @@ class LostPeerTest {
     private static final Duration USED_AGAIN = Duration.ofSeconds(2);
 
     @TempDir Path directory;
+    @AutoClose private ProcessCluster members;
+
+    @BeforeEach
+    void create() {
+        members =
+                new ProcessCluster(
+                        ClusterSpec.of(0, directory)
+                                .flags("--etcd-only")
+                                .jvmFlags(name -> jvmFlags()));
+    }
 
     /**
      * Two members run on one side of the link and one on the other. Both sides must detect the
@@ -68,23 +80,11 @@ class LostPeerTest {
         String cluster =
                 "pd1=http://%1$s:2380,pd2=http://%1$s:2480,pd3=http://%2$s:2580"
                         .formatted(TestHosts.address(0), TestHosts.address(1));
-        return node(
+        return members.add(
                 "pd" + number,
                 "--client-urls=" + url + (2279 + 100 * number),
                 "--peer-urls=" + url + (2280 + 100 * number),
                 "--initial-cluster=" + cluster);
-    }
-
-    private NodeProcess node(String name, String... flags) {
-        List<String> all =
-                Stream.concat(
-                                Stream.of(
-                                        "--etcd-only",
-                                        "--name=" + name,
-                                        "--data-dir=" + directory.resolve(name).resolve("data")),
-                                Stream.of(flags))
-                        .toList();
-        return new NodeProcess(name, all, directory.resolve(name).resolve("log"), jvmFlags());
     }
 
     private Path hosts() {
@@ -137,7 +137,7 @@ class LostPeerTest {
     }
 
     private NodeProcess named(String name, String address, int peerPort, String cluster) {
-        return node(
+        return members.add(
                 name,
                 "--client-urls=http://" + address + ":" + (peerPort + 2),
                 "--peer-urls=http://" + address + ":" + peerPort,

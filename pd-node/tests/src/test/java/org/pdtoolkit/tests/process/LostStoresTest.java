@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.PeerRole;
 import org.pdtoolkit.wire.metapb.Store;
@@ -39,18 +39,16 @@ class LostStoresTest {
 
     @TempDir Path directory;
 
-    private LocalCluster cluster;
+    private ProcessCluster cluster;
     private NodeProcess stores;
 
     private void start(int members, int storeCount, int heartbeatSeconds) {
         Pdctl.assumePackaged();
-        cluster = new LocalCluster(Collections.nCopies(members, "file"), directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(members, directory));
         cluster.start();
-        cluster.awaitLeader(Await.LIMIT);
-        List<String> arguments =
-                List.of(
-                        "stores",
-                        "--pd=" + String.join(",", cluster.clientUrls()),
+        cluster.awaitLeader();
+        stores =
+                cluster.addStores(
                         "--stores=" + storeCount,
                         "--regions=" + REGIONS,
                         "--region-mib=1",
@@ -58,7 +56,6 @@ class LostStoresTest {
                         "--heartbeat=" + heartbeatSeconds,
                         "--region-heartbeat=2",
                         "--dir=" + directory);
-        stores = new NodeProcess("stores", arguments, directory.resolve("stores.log"));
         stores.start();
         String joined = "all " + storeCount + " stores have joined";
         Await.until(joined, () -> stores.output().contains(joined));
@@ -77,14 +74,12 @@ class LostStoresTest {
     }
 
     private PDGrpc.PDBlockingStub leader() {
-        String url = cluster.clientUrl(cluster.awaitLeader(Await.LIMIT));
+        String url = cluster.leaderUrl();
         return PDGrpc.newBlockingStub(cluster.endpoints().channel(url));
     }
 
     private RequestHeader header() {
-        GetMembersResponse members =
-                cluster.endpoints()
-                        .awaitMembers(cluster.clientUrl(cluster.awaitLeader(Await.LIMIT)));
+        GetMembersResponse members = cluster.endpoints().awaitMembers(cluster.leaderUrl());
         return RequestHeader.newBuilder().setClusterId(members.getHeader().getClusterId()).build();
     }
 
@@ -177,7 +172,7 @@ class LostStoresTest {
     }
 
     private String stores() {
-        String url = cluster.clientUrl(cluster.awaitLeader(Await.LIMIT)) + "/pd/api/v1/stores";
+        String url = cluster.leaderUrl() + "/pd/api/v1/stores";
         try (InputStream answer = URI.create(url).toURL().openStream()) {
             return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -233,8 +228,8 @@ class LostStoresTest {
         awaitDisconnected(2);
         removeFailedStores(lost);
         awaitRecovery("force leader on regions");
-        cluster.node(cluster.awaitLeader(Await.LIMIT)).kill();
-        cluster.awaitLeader(Await.LIMIT);
+        cluster.node(cluster.awaitLeader()).kill();
+        cluster.awaitLeader();
         awaitRecovery("No on-going recovery");
         Map<Long, Integer> left = numbers();
         assertTrue(

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -40,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tests.support.TestHttp;
@@ -75,7 +75,7 @@ class MemberCallsTest {
     @TempDir Path directory;
 
     private final int base = Ports.free(14);
-    private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
+    private ProcessCluster cluster;
     private final List<String> jvmFlags = new ArrayList<>();
     private String addressOfOddName;
     private TlsFiles files;
@@ -95,6 +95,9 @@ class MemberCallsTest {
                         .buildIssuedBy(authority);
         Certificates certificates = new Certificates(authority, node);
         files = certificates.files(directory, true);
+        ClusterSpec spec =
+                ClusterSpec.of(0, directory).flags(Elections.SLOW).jvmFlags(name -> jvmFlags);
+        cluster = new ProcessCluster(spec, Optional.of(files));
         http = TestHttp.tls(certificates.clientContext());
         moveOddName("127.0.0.1");
         jvmFlags.add("-Djdk.net.hosts.file=" + directory.resolve("hosts"));
@@ -116,7 +119,7 @@ class MemberCallsTest {
     @AfterEach
     void stop() {
         pd.close();
-        nodes.values().forEach(NodeProcess::close);
+        cluster.close();
     }
 
     private void moveOddName(String address) throws IOException {
@@ -145,32 +148,14 @@ class MemberCallsTest {
         return "https://" + (node == 2 ? ODD_NAME : "127.0.0.1") + ":" + (base + 7 + node);
     }
 
-    private List<String> tlsFlags() {
-        return List.of(
-                "--cacert=" + files.authority().orElseThrow(),
-                "--cert=" + files.certificate(),
-                "--key=" + files.key());
-    }
-
     private void start(int node, String... more) {
-        String name = "pd" + node;
         List<String> flags = new ArrayList<>(List.of(more));
-        flags.addAll(
-                List.of(
-                        "--name=" + name,
-                        "--data-dir=" + directory.resolve(name),
-                        "--client-urls=" + url(node),
-                        "--advertise-client-urls=" + advertised(node),
-                        "--peer-urls="
-                                + url(node).replace(":" + (base + node), ":" + (base + 7 + node)),
-                        "--advertise-peer-urls=" + peer(node)));
+        flags.add("--client-urls=" + url(node));
+        flags.add("--advertise-client-urls=" + advertised(node));
+        flags.add("--peer-urls=" + url(node).replace(":" + (base + node), ":" + (base + 7 + node)));
+        flags.add("--advertise-peer-urls=" + peer(node));
         flags.addAll(localTso ? List.of("--enable-local-tso=true", "--zone=dc" + node) : List.of());
-        flags.addAll(tlsFlags());
-        flags.addAll(Elections.SLOW);
-        NodeProcess process =
-                new NodeProcess(name, flags, directory.resolve(name + ".log"), jvmFlags);
-        nodes.put(node, process);
-        process.start();
+        cluster.start("pd" + node, flags.toArray(String[]::new));
     }
 
     private String initialCluster() {
@@ -241,7 +226,7 @@ class MemberCallsTest {
 
     private long count(int node, String text) {
         return Pattern.compile(Pattern.quote(text))
-                .matcher(nodes.get(node).output())
+                .matcher(cluster.node("pd" + node).output())
                 .results()
                 .count();
     }
@@ -359,14 +344,14 @@ class MemberCallsTest {
         transferTo(1);
         checkCallers("a dead first URL", 0);
         checkCallers("a stranger at the address", 1);
-        nodes.get(0).kill();
+        cluster.node("pd0").kill();
         checkCallers("an odd host name", 2);
         // Calls to the absent member fail, which once made its callers back off.
         assertTrue(awaitOk("GET", 2, API + "health", "").contains("\"health\": false"));
         start(0, initialCluster());
         checkCallers("a long absence", 0);
 
-        nodes.get(2).kill();
+        cluster.node("pd2").kill();
         moveOddName("127.0.0.2");
         start(2, initialCluster());
         checkCallers("a name that moves", 2);
@@ -388,7 +373,7 @@ class MemberCallsTest {
         assertFalse(awaitOk("GET", STRANGER, API + "members", "").contains("pd4"));
 
         for (int node : List.of(2, JOINER)) {
-            List<String> words = new ArrayList<>(tlsFlags());
+            List<String> words = new ArrayList<>(ProcessCluster.flags(files));
             words.addAll(List.of("-u", advertised(node), "member"));
             assertTrue(
                     Pdctl.run(
@@ -427,7 +412,7 @@ class MemberCallsTest {
                     awaitOk("GET", 0, API + "health", "");
                     return count(0, warning) > 0;
                 });
-        List<String> words = new ArrayList<>(tlsFlags());
+        List<String> words = new ArrayList<>(ProcessCluster.flags(files));
         words.addAll(List.of("-u", url(0) + "," + url(2), "doctor", "-o", "json"));
         String report = Pdctl.inProcess(Map.of(), words).out();
         assertTrue(report.contains("the calls of pd0 to pd2 have failed"), report);

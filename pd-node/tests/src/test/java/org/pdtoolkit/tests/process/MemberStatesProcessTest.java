@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +32,7 @@ import org.pdtoolkit.pdapi.access.ApiRoute;
 import org.pdtoolkit.tests.process.FailoverClients.Kind;
 import org.pdtoolkit.tests.process.FailoverClients.Loss;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
@@ -51,8 +50,8 @@ class MemberStatesProcessTest {
     private TlsFiles tls;
     private TestHttp http;
     private PdEndpoints pd;
-    private LocalCluster cluster;
-    private NodeProcess proxy;
+    private ProcessCluster cluster;
+
     private FailoverClients clients;
 
     @BeforeEach
@@ -61,11 +60,9 @@ class MemberStatesProcessTest {
         tls = certificates.files(directory, true);
         http = TestHttp.tls(certificates.clientContext());
         cluster =
-                new LocalCluster(
-                        List.of("file", "h2", "file"),
-                        directory,
-                        List.of("--enable-local-tso=true", "--zone=" + FailoverClients.ZONE),
-                        name -> List.of(),
+                new ProcessCluster(
+                        ClusterSpec.of(List.of("file", "h2", "file"), directory)
+                                .flags("--enable-local-tso=true", "--zone=" + FailoverClients.ZONE),
                         Optional.of(tls));
         for (NodeProcess node : cluster.nodes()) {
             NotifyListener listener =
@@ -79,26 +76,18 @@ class MemberStatesProcessTest {
                             Long.toString(WATCHDOG.toNanos() / 1_000)));
         }
         cluster.start();
-        pd = new PdEndpoints(cluster.clientUrls(), Optional.of(tls));
+        pd = cluster.endpoints();
         LoadingLeaderProcessTest.bootstrap(pd);
         cluster.nodes().forEach(node -> HeldRegions.awaitFiles(data(node)));
-        String url = "https://127.0.0.1:" + Ports.free(1);
-        List<String> flags = new ArrayList<>(LocalCluster.flags(tls));
-        flags.addAll(
-                List.of(
-                        "--proxy=on",
-                        "--data-dir=" + directory.resolve("proxy"),
-                        "--client-urls=" + url,
-                        "--endpoints=" + String.join(",", pd.urls())));
-        proxy = new NodeProcess("proxy", flags, directory.resolve("proxy.log"));
-        proxy.start();
-        clients = new FailoverClients(pd, url, http);
+        cluster.addProxy("proxy", "--proxy=on", "--endpoints=" + String.join(",", pd.urls()))
+                .start();
+        clients = new FailoverClients(pd, cluster.clientUrl("proxy"), http);
         awaitServing();
     }
 
     @AfterEach
     void stop() throws Exception {
-        for (AutoCloseable part : new AutoCloseable[] {clients, proxy, pd, cluster}) {
+        for (AutoCloseable part : new AutoCloseable[] {clients, cluster}) {
             if (part != null) {
                 part.close();
             }
@@ -214,17 +203,8 @@ class MemberStatesProcessTest {
         NodeProcess replaced = others.get(0);
         assertEquals(11, replaced.await(Await.SECONDS));
         // The clients know this URL, as clients with several addresses would.
-        List<String> flags = new ArrayList<>(LocalCluster.flags(tls));
-        flags.addAll(
-                List.of(
-                        "--name=new",
-                        "--data-dir=" + directory.resolve("new"),
-                        "--client-urls=" + cluster.clientUrl(replaced.name()),
-                        "--peer-urls=https://127.0.0.1:" + Ports.free(1),
-                        "--join=" + url,
-                        "--enable-local-tso=true",
-                        "--zone=" + FailoverClients.ZONE));
-        try (NodeProcess joined = new NodeProcess("new", flags, directory.resolve("new.log"))) {
+        String known = "--client-urls=" + cluster.clientUrl(replaced.name());
+        try (NodeProcess joined = cluster.add("new", known, "--join=" + url)) {
             joined.start();
             Await.until(
                     "the new voter",
@@ -267,7 +247,7 @@ class MemberStatesProcessTest {
 
     private Pdctl.Output pdctl(String url, String line) {
         return Pdctl.inProcess(
-                Map.of("PD_ADDR", url), line + " " + String.join(" ", LocalCluster.flags(tls)));
+                Map.of("PD_ADDR", url), line + " " + String.join(" ", ProcessCluster.flags(tls)));
     }
 
     private Map<Kind, Loss> after(String method, String url) {

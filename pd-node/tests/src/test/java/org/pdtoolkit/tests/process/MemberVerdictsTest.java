@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tools.simulator.StoreSimulator;
 
@@ -29,10 +30,12 @@ class MemberVerdictsTest {
 
     @Test
     void aZoneThatHoldsPdsQuorumMustNotStop() {
-        try (HostedCluster cluster =
-                new HostedCluster(3, directory, Elections.slowWith("--sync-store-config=false"))
-                        .withMemberFlags(
-                                name -> name.equals("pd3") ? List.of() : List.of("--zone=z1"))) {
+        ClusterSpec spec =
+                ClusterSpec.of(3, directory)
+                        .hosted()
+                        .flags(Elections.slowWith("--sync-store-config=false"))
+                        .flags(name -> name.equals("pd3") ? List.of() : List.of("--zone=z1"));
+        try (ProcessCluster cluster = new ProcessCluster(spec)) {
             try (StoreSimulator stores = start(cluster)) {
                 Await.until("the stores", stores::hasJoined);
                 String other = "store ok-to-stop --no-wait --label zone=z2";
@@ -53,8 +56,9 @@ class MemberVerdictsTest {
 
     @Test
     void hibernatedRegionsReportWhenTheSameMemberWinsAgain() throws IOException {
-        try (HostedCluster cluster =
-                new HostedCluster(1, directory, List.of("--sync-store-config=false"))) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(
+                        ClusterSpec.of(1, directory).hosted().flags("--sync-store-config=false"))) {
             try (StoreSimulator stores = start(cluster)) {
                 Await.until("the stores", stores::hasJoined);
                 Files.createFile(directory.resolve("hibernate"));
@@ -69,9 +73,9 @@ class MemberVerdictsTest {
     }
 
     /** Starts stores whose polls, which also make them reconnect, miss a short election. */
-    private StoreSimulator start(HostedCluster cluster) {
+    private StoreSimulator start(ProcessCluster cluster) {
         cluster.start();
-        cluster.awaitLeader(Await.LIMIT);
+        cluster.awaitLeader();
         String shape =
                 "--stores 3 --regions 6 --zones 3 --heartbeat 2 --region-heartbeat 1 --write-mib 0";
         List<String> arguments = new ArrayList<>(List.of(shape.split(" ", -1)));
@@ -84,7 +88,7 @@ class MemberVerdictsTest {
         return StoreSimulator.start(arguments, new PrintStream(OutputStream.nullOutputStream()));
     }
 
-    private static Pdctl.Output run(HostedCluster cluster, String line) {
+    private static Pdctl.Output run(ProcessCluster cluster, String line) {
         return Pdctl.inProcess(Map.of("PD_ADDR", String.join(",", cluster.clientUrls())), line);
     }
 

@@ -14,9 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -26,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.Member;
@@ -47,8 +45,7 @@ class MembershipProcessTest {
     @TempDir Path directory;
 
     private final TestHttp http = TestHttp.plain();
-    private final Map<String, NodeProcess> nodes = new LinkedHashMap<>();
-    private final Map<String, Integer> ports = new LinkedHashMap<>();
+    private ProcessCluster cluster;
     private final List<TsoClient> clients = new ArrayList<>();
     private PdEndpoints endpoints;
     private KvWriter writer;
@@ -60,7 +57,7 @@ class MembershipProcessTest {
         if (writer != null) {
             writer.close();
         }
-        nodes.values().forEach(NodeProcess::close);
+        cluster.close();
         endpoints.close();
     }
 
@@ -78,7 +75,8 @@ class MembershipProcessTest {
         awaitSteadyLinks();
         String leader = leader().orElseThrow();
         remove(leader);
-        assertEquals(REMOVED, nodes.get(leader).await(Await.SECONDS), nodes.get(leader).output());
+        assertEquals(
+                REMOVED, cluster.node(leader).await(Await.SECONDS), cluster.node(leader).output());
         Await.until(
                 "another leader", () -> leader().filter(name -> !name.equals(leader)).isPresent());
         awaitLoad("a new leader");
@@ -90,7 +88,9 @@ class MembershipProcessTest {
                         .orElseThrow();
         remove(follower);
         assertEquals(
-                REMOVED, nodes.get(follower).await(Await.SECONDS), nodes.get(follower).output());
+                REMOVED,
+                cluster.node(follower).await(Await.SECONDS),
+                cluster.node(follower).output());
         awaitLoad("three members");
         assertEquals(3, list().size());
 
@@ -104,19 +104,13 @@ class MembershipProcessTest {
     }
 
     private void start() {
-        int first = Ports.free(2 * 5);
-        for (int i = 0; i < 5; i++) {
-            ports.put("pd" + (i + 1), first + 2 * i);
-        }
-        endpoints = new PdEndpoints(ports.keySet().stream().map(this::clientUrl).toList());
-        String founders =
-                ports.keySet().stream()
-                        .limit(FOUNDERS)
-                        .map(name -> name + "=" + peerUrl(name))
-                        .collect(Collectors.joining(","));
-        ports.keySet().stream()
-                .limit(FOUNDERS)
-                .forEach(name -> node(name, "file", "--initial-cluster=" + founders).start());
+        cluster = new ProcessCluster(ClusterSpec.of(FOUNDERS, directory));
+        endpoints =
+                new PdEndpoints(
+                        Stream.of("pd1", "pd2", "pd3", "pd4", "pd5")
+                                .map(cluster::clientUrl)
+                                .toList());
+        cluster.start();
         Await.until("a leader", () -> leader().isPresent());
         writer = new KvWriter(endpoints).start();
         for (int i = 0; i < CLIENTS; i++) {
@@ -128,7 +122,7 @@ class MembershipProcessTest {
 
     private void start(NodeProcess node) {
         node.start();
-        String url = clientUrl(node.name());
+        String url = cluster.clientUrl(node.name());
         endpoints.awaitQuietly(
                 "start of " + node.name(),
                 Await.LIMIT,
@@ -148,7 +142,7 @@ class MembershipProcessTest {
     }
 
     private void join(String name) {
-        start(node(name, "h2", "--join=" + clientUrl("pd1")));
+        start(cluster.add(name, "--storage=h2", "--join=" + cluster.clientUrl("pd1")));
         Await.until(name + " among the members", () -> named(name).isPresent());
     }
 
@@ -158,7 +152,7 @@ class MembershipProcessTest {
         Await.until("a cluster healthy enough", () -> answered(() -> add(name)));
         long id =
                 list().stream()
-                        .filter(m -> m.getPeerURLsList().contains(peerUrl(name)))
+                        .filter(m -> m.getPeerURLsList().contains(cluster.peerUrl(name)))
                         .findFirst()
                         .orElseThrow()
                         .getID();
@@ -170,7 +164,7 @@ class MembershipProcessTest {
                 list().stream()
                         .map(m -> (m.getID() == id ? name : m.getName()) + "=" + m.getPeerURLs(0))
                         .collect(Collectors.joining(","));
-        start(node(name, "file", "--initial-cluster=" + all, "--initial-cluster-state=existing"));
+        start(cluster.add(name, "--initial-cluster=" + all, "--initial-cluster-state=existing"));
         Await.until(name + " in sync", () -> answered(() -> promote(id)));
         Await.until(
                 name + " among the voters",
@@ -179,7 +173,7 @@ class MembershipProcessTest {
 
     /** Replaces a member that has lost its disk. The node may rejoin only as a new member. */
     private void replaceAfterLoss(String name) {
-        NodeProcess lost = nodes.get(name);
+        NodeProcess lost = cluster.node(name);
         lost.kill();
         wipe(name);
         start(lost);
@@ -202,35 +196,8 @@ class MembershipProcessTest {
         Await.until("writes with " + with, () -> writer.acknowledged() >= writes);
     }
 
-    private String clientUrl(String name) {
-        return "http://127.0.0.1:" + ports.get(name);
-    }
-
-    private String peerUrl(String name) {
-        return "http://127.0.0.1:" + (ports.get(name) + 1);
-    }
-
-    private Path dataDir(String name) {
-        return directory.resolve(name).resolve("data");
-    }
-
-    private NodeProcess node(String name, String storage, String... flags) {
-        List<String> arguments =
-                new ArrayList<>(
-                        List.of(
-                                "--name=" + name,
-                                "--data-dir=" + dataDir(name),
-                                "--client-urls=" + clientUrl(name),
-                                "--peer-urls=" + peerUrl(name),
-                                "--storage=" + storage));
-        arguments.addAll(List.of(flags));
-        NodeProcess node = new NodeProcess(name, arguments, directory.resolve(name + ".log"));
-        nodes.put(name, node);
-        return node;
-    }
-
     private void wipe(String name) {
-        try (Stream<Path> paths = Files.walk(dataDir(name))) {
+        try (Stream<Path> paths = Files.walk(cluster.dataDir(name))) {
             for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }
@@ -241,13 +208,7 @@ class MembershipProcessTest {
 
     /** Returns the name of the PD leader, as reported by that member itself. */
     private Optional<String> leader() {
-        return ports.keySet().stream()
-                .filter(name ->
-                        endpoints
-                                .members(clientUrl(name))
-                                .filter(m -> m.getLeader().getName().equals(name))
-                                .isPresent())
-                .findFirst();
+        return endpoints.servingLeader().map(member -> member.getName());
     }
 
     private ClusterGrpc.ClusterBlockingStub members() {
@@ -281,7 +242,10 @@ class MembershipProcessTest {
 
     private void add(String name) {
         MemberAddRequest request =
-                MemberAddRequest.newBuilder().addPeerURLs(peerUrl(name)).setIsLearner(true).build();
+                MemberAddRequest.newBuilder()
+                        .addPeerURLs(cluster.peerUrl(name))
+                        .setIsLearner(true)
+                        .build();
         assertTrue(members().memberAdd(request).getMember().getIsLearner());
     }
 
@@ -312,7 +276,8 @@ class MembershipProcessTest {
     }
 
     private boolean removed(String name) {
-        String url = endpoints.leaderUrl().orElse(clientUrl(name)) + "/pd/api/v1/members/name/";
+        String url =
+                endpoints.leaderUrl().orElse(cluster.clientUrl(name)) + "/pd/api/v1/members/name/";
         HttpRequest.Builder request =
                 TestHttp.request("DELETE", url + name, "")
                         .timeout(Duration.ofSeconds(CALL_SECONDS));

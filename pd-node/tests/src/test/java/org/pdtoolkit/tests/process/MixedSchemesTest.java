@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tests.support.TestHttp;
@@ -52,7 +53,8 @@ class MixedSchemesTest {
     @TempDir Path directory;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
-    private final int base = Ports.free(7);
+    private final int base = Ports.free(4);
+    @AutoClose private ProcessCluster cluster;
     private String host;
     private TlsFiles files;
     private TestHttp http;
@@ -73,6 +75,9 @@ class MixedSchemesTest {
         Certificates certificates = new Certificates(authority, node);
         files = certificates.files(directory, true);
         http = TestHttp.tls(certificates.clientContext());
+        cluster =
+                new ProcessCluster(
+                        ClusterSpec.of(0, directory).flags(Elections.SLOW), Optional.of(files));
     }
 
     private static Optional<String> ownAddress() throws IOException {
@@ -88,11 +93,6 @@ class MixedSchemesTest {
         return Optional.empty();
     }
 
-    @AfterEach
-    void stop() {
-        nodes.forEach(NodeProcess::close);
-    }
-
     private String plain(int member) {
         return "http://" + host + ":" + (base + member);
     }
@@ -101,36 +101,10 @@ class MixedSchemesTest {
         return "https://" + host + ":" + (base + 2 + member);
     }
 
-    private String peer(int member) {
-        return "https://127.0.0.1:" + (base + 4 + member);
-    }
-
-    private List<String> tlsFlags() {
-        return List.of(
-                "--cacert=" + files.authority().orElseThrow(),
-                "--cert=" + files.certificate(),
-                "--key=" + files.key());
-    }
-
-    private void start(String name, String... more) {
-        List<String> flags = new ArrayList<>(List.of(more));
-        flags.add("--name=" + name);
-        flags.add("--data-dir=" + directory.resolve(name));
-        flags.addAll(tlsFlags());
-        flags.addAll(Elections.SLOW);
-        NodeProcess node = new NodeProcess(name, flags, directory.resolve(name + ".log"));
-        nodes.add(node);
-        node.start();
-    }
-
-    private void startMember(int member, boolean advertisesHttps, String cluster) {
+    private void startMember(int member, boolean advertisesHttps, String members) {
         String both = plain(member) + "," + secure(member);
-        start(
-                "pd" + member,
-                cluster,
-                "--peer-urls=" + peer(member),
-                "--client-urls=" + both,
-                "--advertise-client-urls=" + (advertisesHttps ? both : plain(member)));
+        String advertised = "--advertise-client-urls=" + (advertisesHttps ? both : plain(member));
+        nodes.add(cluster.start("pd" + member, members, "--client-urls=" + both, advertised));
     }
 
     /** Returns the status and the body, or the error. */
@@ -146,10 +120,10 @@ class MixedSchemesTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theProductsOwnCallsUseTls(boolean advertisesHttps) {
-        startMember(0, advertisesHttps, "--initial-cluster=pd0=" + peer(0));
+        startMember(0, advertisesHttps, "--initial-cluster=pd0=" + cluster.peerUrl("pd0"));
         awaitOk(secure(0) + "/pd/api/v1/config/replicate");
         assertTrue(get(plain(0) + "/version").startsWith("403 "));
-        startMember(1, advertisesHttps, "--join=" + peer(0));
+        startMember(1, advertisesHttps, "--join=" + cluster.peerUrl("pd0"));
         awaitOk(secure(1) + "/pd/api/v1/config/replicate");
         Await.until(
                 "two healthy members",
@@ -163,7 +137,7 @@ class MixedSchemesTest {
             assertFollowerCallsLeader(endpoints);
             assertProxyForwards(endpoints);
         }
-        String flags = " -u " + secure(1) + " " + String.join(" ", tlsFlags());
+        String flags = " -u " + secure(1) + " " + String.join(" ", ProcessCluster.flags(files));
         for (String command : List.of("tso now", "member list -o json", "wait ready --members 2")) {
             Pdctl.Output output = Pdctl.inProcess(Map.of(), command + flags);
             assertEquals(0, output.exitCode(), output::toString);
@@ -215,8 +189,8 @@ class MixedSchemesTest {
     }
 
     private void assertProxyForwards(PdEndpoints endpoints) {
-        String proxy = "https://127.0.0.1:" + (base + 6);
-        start("proxy", "--proxy=on", "--endpoints=" + secure(1), "--client-urls=" + proxy);
+        String proxy = cluster.clientUrl("proxy");
+        nodes.add(cluster.start("proxy", "--proxy=on", "--endpoints=" + secure(1)));
         // The first response of a member must be a success.
         String response =
                 Await.value(

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.member.disk.StorageChoice;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tools.storage.StorageCommand;
 
 /** Runs {@code pd-node storage} as a process on the data directories of real nodes. */
@@ -40,9 +41,9 @@ class OfflineToolTest {
 
     @BeforeAll
     static void writeSomething(@TempDir Path shared) {
-        try (LocalCluster cluster = new LocalCluster(List.of("file"), shared, List.of())) {
+        try (ProcessCluster cluster = new ProcessCluster(ClusterSpec.of(1, shared))) {
             cluster.start();
-            cluster.awaitLeader(Await.LIMIT);
+            cluster.awaitLeader();
             write(cluster, 300);
             assertEquals(0, cluster.node("pd1").stop());
         }
@@ -93,9 +94,10 @@ class OfflineToolTest {
                 backends().stream().filter(b -> !b.equals(backend)).findFirst().orElse(backend);
         List<String> flags = List.of("--snapshot-count=50", "--snapshot-catchup-entries=10");
         Path data = directory.resolve("pd1").resolve("data");
-        try (LocalCluster cluster = new LocalCluster(List.of(original), directory, flags)) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(ClusterSpec.of(List.of(original), directory).flags(flags))) {
             cluster.start();
-            cluster.awaitLeader(Await.LIMIT);
+            cluster.awaitLeader();
             long clusterId = cluster.endpoints().clusterId();
             KvWriter writer = write(cluster, 200);
             TsoHistory before = timestamps(cluster, 0);
@@ -105,13 +107,10 @@ class OfflineToolTest {
 
             Path copy = copied(data, backend);
             String copied = digest(look("verify", copy));
-            List<String> arguments = new ArrayList<>(cluster.arguments(0));
-            arguments.removeIf(a -> a.startsWith("--data-dir=") || a.startsWith("--storage="));
-            arguments.addAll(List.of("--data-dir=" + copy, "--storage=" + backend));
             try (NodeProcess node =
-                    new NodeProcess("pd1", arguments, directory.resolve("copy.log"))) {
+                    cluster.add("pd1", "--data-dir=" + copy, "--storage=" + backend)) {
                 node.start();
-                cluster.awaitLeader(Await.LIMIT);
+                cluster.awaitLeader();
                 assertEquals(clusterId, cluster.endpoints().clusterId());
                 assertEquals(List.of(), writer.lost());
                 TsoHistory after = timestamps(cluster, 1);
@@ -147,7 +146,7 @@ class OfflineToolTest {
         return output.replaceAll("(?s).*digest ([0-9a-f]{64}).*", "$1");
     }
 
-    private static KvWriter write(LocalCluster cluster, int count) {
+    private static KvWriter write(ProcessCluster cluster, int count) {
         KvWriter writer = new KvWriter(cluster.endpoints()).start();
         try {
             Await.until("writes", () -> writer.acknowledged() >= count);
@@ -157,7 +156,7 @@ class OfflineToolTest {
         return writer;
     }
 
-    private static TsoHistory timestamps(LocalCluster cluster, long seed) {
+    private static TsoHistory timestamps(ProcessCluster cluster, long seed) {
         TsoClient client = new TsoClient(cluster.endpoints(), seed).start();
         try {
             Await.until("timestamps", () -> client.answered() >= 100);

@@ -52,7 +52,7 @@ public final class Pdctl {
     /**
      * Runs pdctl against the cluster and returns its exit code and output, separated by a space.
      */
-    static String run(LocalCluster cluster, String... words) {
+    static String run(ProcessCluster cluster, String... words) {
         List<String> all = new ArrayList<>(List.of("-u", String.join(",", cluster.clientUrls())));
         all.addAll(List.of(words));
         return run(Map.of(), all);

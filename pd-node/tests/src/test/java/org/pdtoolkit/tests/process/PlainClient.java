@@ -2,7 +2,6 @@ package org.pdtoolkit.tests.process;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
@@ -12,18 +11,18 @@ import org.pdtoolkit.wire.pdpb.BootstrapResponse;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 
-/** A client of a {@link LocalCluster} that repeats nothing, so that it sees every failure. */
+/** A client of a {@link ProcessCluster} that repeats nothing, so that it sees every failure. */
 final class PlainClient {
     private final TestHttp http = TestHttp.plain();
-    private final LocalCluster cluster;
+    private final ProcessCluster cluster;
 
-    PlainClient(LocalCluster cluster) {
+    PlainClient(ProcessCluster cluster) {
         this.cluster = cluster;
     }
 
     /** Bootstraps the cluster with store 1 and region 2. */
     void bootstrap() {
-        String leader = cluster.clientUrl(cluster.awaitLeader(Await.LIMIT));
+        String leader = cluster.leaderUrl();
         BootstrapRequest request =
                 BootstrapRequest.newBuilder()
                         .setHeader(

@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -24,6 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /** Changes the leader of real members under HTTP requests, and reads what pdctl says about it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -34,26 +35,22 @@ class PlannedLeaderChangeTest {
     private static final String V1 = "/pd/api/v1";
 
     private PlainClient client;
-    private LocalCluster cluster;
+    @AutoClose private ProcessCluster cluster;
     private Path home;
 
     @BeforeAll
     void start(@TempDir Path directory) {
         home = directory;
         cluster =
-                new LocalCluster(
-                        List.of("file", "h2", "file"),
-                        directory,
-                        List.of("--leader-priority-check-interval=1h", "--election-interval=3s"));
+                new ProcessCluster(
+                        ClusterSpec.of(List.of("file", "h2", "file"), directory)
+                                .flags(
+                                        "--leader-priority-check-interval=1h",
+                                        "--election-interval=3s"));
         cluster.start();
         client = new PlainClient(cluster);
         client.bootstrap();
         awaitReady();
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     private void awaitReady() {
@@ -148,7 +145,7 @@ class PlannedLeaderChangeTest {
             }
 
             assertEquals(List.of(), failures);
-            assertEquals(preferred, cluster.awaitLeader(Await.LIMIT));
+            assertEquals(preferred, cluster.awaitLeader());
             cluster.node("pd1").start();
             awaitReady();
         }
@@ -159,7 +156,7 @@ class PlannedLeaderChangeTest {
     void theElectionAfterAKillIsExplained() {
         pdctl("pd1", "member leader transfer pd1");
         cluster.node("pd1").kill();
-        String winner = cluster.awaitLeader(Await.LIMIT);
+        String winner = cluster.awaitLeader();
         String voter = winner.equals("pd2") ? "pd3" : "pd2";
         Await.until(
                 "the record",

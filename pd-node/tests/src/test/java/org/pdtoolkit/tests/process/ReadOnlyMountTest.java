@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /** Tests the offline commands on a read-only mount, in a mount namespace of their own. */
 @Tag("long")
@@ -26,14 +27,16 @@ class ReadOnlyMountTest {
         assumeTrue(run(List.of("true")).startsWith("0 "), "needs 'unshare -rm'");
         Path data = directory.resolve("pd1/data");
         List<String> verify = NodeProcess.command(List.of("storage", "verify", data.toString()));
-        try (LocalCluster cluster = new LocalCluster(List.of(backend), directory, List.of())) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(ClusterSpec.of(List.of(backend), directory))) {
             cluster.start();
             cluster.awaitAll(Await.LIMIT);
             assertMatches("[^0].*in use by process.*", verify);
 
             cluster.nodes().get(0).kill();
             assertMatches("0 .*no damage.*", verify);
-            assertMatches("[^0].*read-only.*", NodeProcess.command(cluster.arguments(0)));
+            assertMatches(
+                    "[^0].*read-only.*", NodeProcess.command(cluster.spec().arguments("pd1")));
 
             Files.delete(data.resolve("LOCK"));
             assertMatches("0 .*no damage.*", verify);

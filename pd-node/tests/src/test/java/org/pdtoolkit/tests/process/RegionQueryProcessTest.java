@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.schedule.query.RegionFilter;
 import org.pdtoolkit.schedule.query.RegionMeasure;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.PeerRole;
@@ -52,7 +53,7 @@ class RegionQueryProcessTest {
     private static final List<String> ORDERS = RegionMeasure.words();
 
     @TempDir static Path directory;
-    private static LocalCluster cluster;
+    private static ProcessCluster cluster;
     private static String url;
     private static ScriptedStores scripted;
     private static RewritingRelay relay;
@@ -60,7 +61,7 @@ class RegionQueryProcessTest {
     @BeforeAll
     static void start() throws IOException, InterruptedException, StatusException {
         Pdctl.assumePackaged();
-        cluster = new HostedCluster(1, directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(1, directory).hosted());
         cluster.start();
 
         url = cluster.clientUrls().get(0);

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
@@ -91,12 +92,9 @@ class RenewedCertificatesTest {
         Identity outdated = new Identity(oldNode, List.of(oldAuthority, newAuthority));
         client = outdated;
         List<Thread> clients = new ArrayList<>();
-        try (LocalCluster cluster =
-                new LocalCluster(
-                        List.of("file", "file", "file"),
-                        folder,
-                        Elections.slowWith("--etcd-only"),
-                        name -> List.of(),
+        try (ProcessCluster cluster =
+                new ProcessCluster(
+                        ClusterSpec.of(3, folder).flags(Elections.slowWith("--etcd-only")),
                         Optional.of(files))) {
             cluster.start();
             EtcdSession.untilServed(Await.LIMIT, () -> put(cluster.clientUrls().get(0)));
@@ -243,16 +241,9 @@ class RenewedCertificatesTest {
         }
     }
 
-    private static List<String> everyUrl(LocalCluster cluster) {
+    private static List<String> everyUrl(ProcessCluster cluster) {
         List<String> urls = new ArrayList<>(cluster.clientUrls());
-        for (String flag : cluster.arguments(0)) {
-            if (flag.startsWith("--initial-cluster=")) {
-                for (String member : flag.substring(flag.indexOf('=') + 1).split(",")) {
-                    urls.add(member.substring(member.indexOf('=') + 1));
-                }
-            }
-        }
-        assertEquals(2 * cluster.nodes().size(), urls.size());
+        cluster.spec().names().forEach(name -> urls.add(cluster.peerUrl(name)));
         return urls;
     }
 

@@ -6,13 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.resource_manager.DeleteResourceGroupRequest;
 import org.pdtoolkit.wire.resource_manager.DeleteResourceGroupResponse;
 import org.pdtoolkit.wire.resource_manager.ResourceManagerGrpc;
@@ -20,20 +21,15 @@ import org.pdtoolkit.wire.resource_manager.ResourceManagerGrpc;
 /** Tests the calls that TiDB repeats or cannot handle an error of, and refused changes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RepeatedAndRefusedCallsTest {
-    private LocalCluster cluster;
+    @AutoClose private ProcessCluster cluster;
     private PlainClient client;
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        cluster = new HostedCluster(1, directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(1, directory).hosted());
         cluster.start();
         client = new PlainClient(cluster);
         client.bootstrap();
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     private String send(String method, String path, String body, String... headers) {

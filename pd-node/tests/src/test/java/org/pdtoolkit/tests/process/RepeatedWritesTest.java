@@ -19,13 +19,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 import org.pdtoolkit.wire.keyspacepb.KeyspaceGrpc;
@@ -62,23 +63,18 @@ class RepeatedWritesTest {
     /** Matches the remaining seconds of the lowest service safe point, which count down. */
     private static final Pattern TTL = Pattern.compile("(?im)(?<=^ttl: )\\d+$");
 
-    private LocalCluster cluster;
+    @AutoClose private ProcessCluster cluster;
     private PlainClient client;
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        cluster = new HostedCluster(1, directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(1, directory).hosted());
         cluster.start();
         client = new PlainClient(cluster);
         client.bootstrap();
         call("PutStore", "store { id: 1 address: 'mock://1' version: '8.5.0' }");
         send("POST", "config", "{'keyspace.wait-region-split':false}");
         client.send("pd1", "POST", "/pd/api/v2/keyspaces", "{\"name\":\"shop\"}");
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     @ParameterizedTest

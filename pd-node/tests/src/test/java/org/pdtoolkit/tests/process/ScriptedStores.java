@@ -28,8 +28,8 @@ final class ScriptedStores {
     private final RequestHeader header;
 
     /** Bootstraps a cluster with region 100 and the stores from 1 to {@code count}. */
-    ScriptedStores(LocalCluster cluster, int count) {
-        url = cluster.clientUrl(cluster.awaitLeader(Await.LIMIT));
+    ScriptedStores(ProcessCluster cluster, int count) {
+        url = cluster.leaderUrl();
         channel = cluster.endpoints().channel(url);
         header = RequestHeader.newBuilder().setClusterId(cluster.endpoints().clusterId()).build();
         PDGrpc.PDBlockingStub pd = PDGrpc.newBlockingStub(channel);

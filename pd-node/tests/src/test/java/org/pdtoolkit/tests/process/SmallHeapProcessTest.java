@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.RegionKeys;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.metapb.Region;
@@ -41,20 +41,18 @@ class SmallHeapProcessTest {
             throws InterruptedException, StatusException {
         RegionKeys keys = RegionKeys.of(seed);
         int count = (int) (((HEAP_MIB / 2 - EMPTY_MIB) << 20) / (REGION_BYTES + keys.meanBytes()));
-        try (LocalCluster cluster =
-                new LocalCluster(
-                        List.of(storage, storage, storage),
-                        directory,
-                        List.of(),
-                        name ->
-                                List.of(
-                                        "-XX:-UseSerialGC",
-                                        "-XX:+UseG1GC",
-                                        "-Xmx" + HEAP_MIB + "m"))) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(
+                        ClusterSpec.of(List.of(storage, storage, storage), directory)
+                                .jvmFlags(name ->
+                                        List.of(
+                                                "-XX:-UseSerialGC",
+                                                "-XX:+UseG1GC",
+                                                "-Xmx" + HEAP_MIB + "m")))) {
             NodeProcess late = cluster.node("pd3");
             cluster.node("pd1").start();
             cluster.node("pd2").start();
-            String leader = cluster.awaitLeader(Await.LIMIT);
+            String leader = cluster.awaitLeader();
             new ScriptedStores(cluster, STORES).reportRegions(heartbeats(keys, count), count);
             long keyBytes = metric(cluster, leader, "pd_region_cache_key_bytes");
             assertEquals(count * keys.meanBytes(), keyBytes, keyBytes / 10.0);
@@ -102,7 +100,7 @@ class SmallHeapProcessTest {
         };
     }
 
-    private static void awaitRegions(LocalCluster cluster, int count, long keyBytes) {
+    private static void awaitRegions(ProcessCluster cluster, int count, long keyBytes) {
         for (NodeProcess node : cluster.nodes()) {
             String url = cluster.clientUrl(node.name());
             node.awaitWhileAlive(
@@ -117,7 +115,7 @@ class SmallHeapProcessTest {
         cluster.nodes().forEach(node -> assertTrue(node.isAlive(), node.name()));
     }
 
-    private static long metric(LocalCluster cluster, String member, String name) {
+    private static long metric(ProcessCluster cluster, String member, String name) {
         return HTTP.get(cluster.clientUrl(member) + "/metrics")
                 .body()
                 .lines()

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.TransientErrors;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * The one cluster of real processes in the default test run: three members from the launcher, on
@@ -27,18 +27,18 @@ class SmokeTest {
 
     @Test
     void aClusterWithStoresLosesNothingWhenItsLeaderIsKilled() {
-        try (LocalCluster cluster =
-                        LocalCluster.ofProgram(
-                                List.of(LAUNCHER),
-                                3,
-                                Ports.free(6),
-                                directory,
-                                directory,
-                                port -> port);
-                NodeProcess stores = stores(cluster)) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(ClusterSpec.of(3, directory).program(LAUNCHER))) {
+            NodeProcess stores =
+                    cluster.addStores(
+                            "--stores=3",
+                            "--regions=" + REGIONS,
+                            "--write-mib=0",
+                            "--heartbeat=1",
+                            "--region-heartbeat=1");
             cluster.node("pd2").with(Map.of("PD_NODE_STORAGE", "h2"));
             cluster.start();
-            cluster.awaitLeader(Await.LIMIT);
+            cluster.awaitLeader();
             stores.start();
             Await.until("the stores", () -> stores.output().contains("have joined"));
             pdctl(cluster, "config", "set", "leader-schedule-limit", "7");
@@ -67,22 +67,8 @@ class SmokeTest {
         }
     }
 
-    private NodeProcess stores(LocalCluster cluster) {
-        List<String> command =
-                List.of(
-                        LAUNCHER,
-                        "stores",
-                        "--pd=" + String.join(",", cluster.clientUrls()),
-                        "--stores=3",
-                        "--regions=" + REGIONS,
-                        "--write-mib=0",
-                        "--heartbeat=1",
-                        "--region-heartbeat=1");
-        return new NodeProcess("stores", directory.resolve("stores.log"), command);
-    }
-
     /** Checks that no acknowledged write is lost and no timestamp goes back. Returns the victim. */
-    private static NodeProcess killLeaderUnderLoad(LocalCluster cluster) {
+    private static NodeProcess killLeaderUnderLoad(ProcessCluster cluster) {
         KvWriter writer = new KvWriter(cluster.endpoints());
         TsoClient client = new TsoClient(cluster.endpoints(), 1);
         NodeProcess leader;
@@ -91,7 +77,7 @@ class SmokeTest {
             writer.start();
             client.start();
             awaitProgress(writer, client);
-            leader = cluster.node(cluster.awaitLeader(Await.LIMIT));
+            leader = cluster.node(cluster.awaitLeader());
             leader.kill();
             awaitProgress(writer, client);
         }
@@ -107,7 +93,7 @@ class SmokeTest {
     }
 
     /** Runs pdctl, which must succeed, and returns the last line of its output without quotes. */
-    private static String pdctl(LocalCluster cluster, String... words) {
+    private static String pdctl(ProcessCluster cluster, String... words) {
         AtomicReference<String> last = new AtomicReference<>();
         Await.until(
                 "response to " + String.join(" ", words),

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.authpb.Permission;
 import org.pdtoolkit.wire.etcdserverpb.AuthEnableRequest;
@@ -67,7 +68,7 @@ class SnapshotProcessTest {
         long oldCluster;
         long revision;
         List<KeyValue> expected;
-        try (LocalCluster old = cluster("old", List.of("file", "h2", "file"))) {
+        try (ProcessCluster old = cluster("old", List.of("file", "h2", "file"))) {
             start(old);
             String url = old.clientUrls().get(0);
             fill(url);
@@ -80,7 +81,7 @@ class SnapshotProcessTest {
                 requireWrites(expected, before);
             }
         }
-        try (LocalCluster renewed = cluster("new", List.of("file", "h2", "file"))) {
+        try (ProcessCluster renewed = cluster("new", List.of("file", "h2", "file"))) {
             for (int i = 0; i < 3; i++) {
                 String refusal =
                         run(
@@ -106,7 +107,7 @@ class SnapshotProcessTest {
             start(renewed);
             assertRestored(renewed, oldCluster, revision, expected);
         }
-        try (LocalCluster raised = cluster("raised", List.of("file"))) {
+        try (ProcessCluster raised = cluster("raised", List.of("file"))) {
             run(
                     0,
                     restoreArguments(
@@ -116,20 +117,15 @@ class SnapshotProcessTest {
         }
     }
 
-    private LocalCluster cluster(String name, List<String> storages) {
-        return new LocalCluster(
-                storages,
-                directory.resolve(name),
-                Elections.slowWith("--etcd-only", "--bcrypt-cost=4"));
+    private ProcessCluster cluster(String name, List<String> storages) {
+        return new ProcessCluster(
+                ClusterSpec.of(storages, directory.resolve(name))
+                        .flags(Elections.slowWith("--etcd-only", "--bcrypt-cost=4")));
     }
 
-    private static void start(LocalCluster cluster) {
+    private static void start(ProcessCluster cluster) {
         cluster.start();
-        for (NodeProcess node : cluster.nodes()) {
-            Await.until(
-                    "member " + node.name() + " ready",
-                    () -> node.output().contains("ready to serve client requests"));
-        }
+        cluster.awaitReady();
     }
 
     private static EtcdSession login(String url, String user, String password) {
@@ -167,7 +163,7 @@ class SnapshotProcessTest {
      * Saves a snapshot during concurrent writes, and returns how many writes were acknowledged
      * before it was requested.
      */
-    private static int saveUnderWrites(LocalCluster cluster, Path file) throws Exception {
+    private static int saveUnderWrites(ProcessCluster cluster, Path file) throws Exception {
         AtomicInteger acknowledged = new AtomicInteger();
         AtomicBoolean enough = new AtomicBoolean();
         CompletableFuture<Void> writer =
@@ -202,7 +198,7 @@ class SnapshotProcessTest {
         return before;
     }
 
-    private static String follower(LocalCluster cluster) {
+    private static String follower(ProcessCluster cluster) {
         for (String url : cluster.clientUrls()) {
             try (EtcdSession root = login(url, "root", "top")) {
                 var status = root.maintenance().status(StatusRequest.getDefaultInstance());
@@ -238,7 +234,7 @@ class SnapshotProcessTest {
     // ---- checks of the restored cluster
 
     private static void assertRestored(
-            LocalCluster cluster, long oldCluster, long revision, List<KeyValue> expected)
+            ProcessCluster cluster, long oldCluster, long revision, List<KeyValue> expected)
             throws Exception {
         for (String url : cluster.clientUrls()) {
             try (EtcdSession root = login(url, "root", "top")) {
@@ -326,9 +322,9 @@ class SnapshotProcessTest {
 
     /** Returns the arguments that restore one member. */
     private static List<String> restoreArguments(
-            LocalCluster cluster, int member, Path file, String... more) {
+            ProcessCluster cluster, int member, Path file, String... more) {
         List<String> words = new ArrayList<>(List.of("snapshot", "restore", file.toString()));
-        for (String flag : cluster.arguments(member)) {
+        for (String flag : cluster.spec().arguments("pd" + (member + 1))) {
             if (flag.startsWith("--peer-urls=")) {
                 words.add("--advertise" + flag.substring(1));
             } else if (flag.matches("--(name|data-dir|initial-cluster)=.*")) {
@@ -339,7 +335,7 @@ class SnapshotProcessTest {
         return words;
     }
 
-    private void assertRefusals(LocalCluster cluster, int member, Path file) throws IOException {
+    private void assertRefusals(ProcessCluster cluster, int member, Path file) throws IOException {
         byte[] whole = Files.readAllBytes(file);
         byte[] flipped = whole.clone();
         flipped[whole.length / 2] ^= 1;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.pdpb.GetMembersResponse;
 import org.pdtoolkit.wire.pdpb.Member;
 
@@ -30,27 +31,27 @@ class StaticClusterTest {
     @ParameterizedTest
     @MethodSource("clusters")
     void keepsItsIdsThroughARestart(List<String> storages) {
-        try (LocalCluster cluster = new LocalCluster(storages, directory, List.of())) {
+        try (ProcessCluster cluster = new ProcessCluster(ClusterSpec.of(storages, directory))) {
             cluster.start();
             restart(cluster);
         }
     }
 
     /** Restarts all members: cluster and members must keep their ids, names and URLs. */
-    static void restart(LocalCluster cluster) {
-        cluster.awaitLeader(Await.LIMIT);
+    static void restart(ProcessCluster cluster) {
+        cluster.awaitLeader();
         Set<Member> before = published(cluster);
         long id = cluster.endpoints().clusterId();
         assertNotEquals(0, id);
         cluster.nodes().forEach(node -> assertEquals(0, node.stop(), node.output()));
         cluster.start();
-        cluster.awaitLeader(Await.LIMIT);
+        cluster.awaitLeader();
         assertEquals(before, published(cluster));
         assertEquals(id, cluster.endpoints().clusterId());
     }
 
     /** Returns the members once all have published their client URLs. */
-    private static Set<Member> published(LocalCluster cluster) {
+    private static Set<Member> published(ProcessCluster cluster) {
         int size = cluster.nodes().size();
         String url = cluster.clientUrls().get(0);
         Set<Member> members = new HashSet<>();

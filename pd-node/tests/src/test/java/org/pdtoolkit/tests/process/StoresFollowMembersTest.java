@@ -16,7 +16,6 @@ import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +23,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.etcdserverpb.MemberListRequest;
 import org.pdtoolkit.wire.pdpb.GetGCSafePointRequest;
@@ -46,40 +46,25 @@ import org.pdtoolkit.wire.pdpb.TsoResponse;
 class StoresFollowMembersTest {
     @TempDir Path directory;
 
-    private final int base = Ports.free(6);
-    private final List<NodeProcess> nodes = new ArrayList<>();
-    private final PdEndpoints pd = new PdEndpoints(List.of(url(0), url(1), url(2)));
+    @AutoClose private ProcessCluster cluster;
+    @AutoClose private PdEndpoints pd;
     private final TestHttp http = TestHttp.plain();
 
     /** The store's connection, and the members of the list that it read last. */
     private PDGrpc.PDBlockingStub leader;
 
-    private List<String> known = List.of(url(0));
+    private List<String> known;
     private CompletableFuture<Void> streamEnded;
 
-    @AfterEach
-    void stop() {
-        pd.close();
-        nodes.forEach(NodeProcess::close);
+    @BeforeEach
+    void create() {
+        cluster = new ProcessCluster(ClusterSpec.of(0, directory));
+        pd = new PdEndpoints(List.of(url(0), url(1), url(2)));
+        known = List.of(url(0));
     }
 
     private String url(int member) {
-        return "http://127.0.0.1:" + (base + 2 * member);
-    }
-
-    private NodeProcess start(int member, String... more) {
-        String name = "pd" + member;
-        List<String> flags = new ArrayList<>(List.of(more));
-        flags.addAll(
-                List.of(
-                        "--name=" + name,
-                        "--data-dir=" + directory.resolve(name),
-                        "--client-urls=" + url(member),
-                        "--peer-urls=http://127.0.0.1:" + (base + 2 * member + 1)));
-        NodeProcess node = new NodeProcess(name, flags, directory.resolve(name + ".log"));
-        nodes.add(node);
-        node.start();
-        return node;
+        return cluster.clientUrl("pd" + member);
     }
 
     /** Reads the member list from a known member, and opens a heartbeat stream to the leader. */
@@ -161,7 +146,7 @@ class StoresFollowMembersTest {
     @ParameterizedTest(name = "pdctl waits: {0}")
     @ValueSource(booleans = {true, false})
     void tidbCanReadTheNewListFromTheOldMemberForAMinute(boolean waits) throws Exception {
-        NodeProcess first = start(0);
+        NodeProcess first = cluster.start("pd0");
         pd.awaitServingLeader();
         String key =
                 Base64.getEncoder()
@@ -171,7 +156,7 @@ class StoresFollowMembersTest {
         assertTrue(
                 http.outcome("POST", url(0) + "/v3/kv/put", "{\"key\":\"" + key + "\"}")
                         .startsWith("200"));
-        start(1, "--join=" + url(0));
+        cluster.start("pd1", "--join=" + url(0));
         awaitVoters(2);
         long promoted = System.nanoTime();
         Await.until(
@@ -209,14 +194,14 @@ class StoresFollowMembersTest {
 
     @Test
     void aStoreLearnsOfNewMembersAlsoFromOneThatIsRemoved() throws Exception {
-        NodeProcess first = start(0);
+        NodeProcess first = cluster.start("pd0");
         pd.awaitServingLeader();
         Await.until("the first connection", this::reconnect);
 
         BlockingClientCall<TsoRequest, TsoResponse> ofStore = timestamps(pd);
         PdEndpoints tidb = new PdEndpoints(List.of(url(0)));
         BlockingClientCall<TsoRequest, TsoResponse> ofTidb = timestamps(tidb);
-        start(1, "--join=" + url(0));
+        cluster.start("pd1", "--join=" + url(0));
         streamEnded.get(Await.SECONDS, TimeUnit.SECONDS);
         assertTrue(poll().contains("the PD members have changed"));
         assertThrows(StatusException.class, ofStore::read);
@@ -229,7 +214,7 @@ class StoresFollowMembersTest {
         assertFalse(streamEnded.isDone(), "a promotion changes no URL");
 
         // The store has not yet polled when the member that it will ask is removed.
-        start(2, "--join=" + url(0));
+        cluster.start("pd2", "--join=" + url(0));
         known = List.of(url(0));
         streamEnded.get(Await.SECONDS, TimeUnit.SECONDS);
         Await.until(

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.NotifyListener;
 import org.pdtoolkit.tests.bench.RegionLoader;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * Tests a node's systemd notifications, with this class acting as systemd. Also checks the unit
@@ -43,6 +44,7 @@ class SystemdTest {
 
     private NotifyListener systemd;
     private Path config;
+    @AutoClose private ProcessCluster cluster;
 
     @BeforeEach
     void listen() throws IOException {
@@ -50,24 +52,18 @@ class SystemdTest {
         config = Files.writeString(directory.resolve("pd1.toml"), "[log]\nlevel = \"info\"\n");
     }
 
-    private NodeProcess node(int port, String initialCluster) {
-        return new NodeProcess(
-                        "pd1",
-                        List.of(
-                                "--config=" + config,
-                                "--name=pd1",
-                                "--data-dir=" + directory.resolve("data"),
-                                "--client-urls=http://127.0.0.1:" + port,
-                                "--peer-urls=http://127.0.0.1:" + (port + 1),
-                                "--initial-cluster=" + initialCluster),
-                        directory.resolve("log"))
+    /** Returns the first member of a new cluster. */
+    private NodeProcess node(int members) {
+        cluster =
+                new ProcessCluster(ClusterSpec.of(members, directory).flags("--config=" + config));
+        return cluster.node("pd1")
                 .with(Map.of("NOTIFY_SOCKET", systemd.address(), "WATCHDOG_USEC", WATCHDOG_MICROS));
     }
 
     @Test
     void aNodeSendsReadyWatchdogAndStoppingNotifications() throws Exception {
-        int port = Ports.free(2);
-        try (NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1))) {
+
+        try (NodeProcess node = node(1)) {
             node.start();
             systemd.await("READY=1");
             systemd.await("STATUS=leader");
@@ -96,11 +92,7 @@ class SystemdTest {
      */
     @Test
     void theFirstOfThreeIsReadyWithoutTheOthers() {
-        int port = Ports.free(6);
-        String cluster =
-                "pd1=http://127.0.0.1:%d,pd2=http://127.0.0.1:%d,pd3=http://127.0.0.1:%d"
-                        .formatted(port + 1, port + 3, port + 5);
-        try (NodeProcess node = node(port, cluster)) {
+        try (NodeProcess node = node(3)) {
             node.start();
 
             systemd.await("READY=1");
@@ -111,16 +103,15 @@ class SystemdTest {
 
     @Test
     void theStatusShowsTheProgressOfALoad() throws Exception {
-        int port = Ports.free(2);
-        try (NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1));
-                PdEndpoints pd = new PdEndpoints(List.of("http://127.0.0.1:" + port))) {
+
+        try (NodeProcess node = node(1)) {
             node.start();
             // Enough regions for two files.
-            RegionLoader.fill(pd.channel(pd.awaitServingLeader()), 100_000);
+            RegionLoader.fill(cluster.channel(cluster.leaderUrl()), 100_000);
             assertEquals(0, node.stop());
             systemd.clear();
 
-            HeldRegions held = HeldRegions.oldest(directory.resolve("data"));
+            HeldRegions held = HeldRegions.oldest(cluster.dataDir("pd1"));
             try (held) {
                 node.start();
 
@@ -134,8 +125,8 @@ class SystemdTest {
 
     @Test
     void aReloadAppliesTheLogLevelAndIgnoresAnInvalidFile() throws Exception {
-        int port = Ports.free(2);
-        try (NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1))) {
+
+        try (NodeProcess node = node(1)) {
             node.start();
             systemd.await("READY=1");
 
@@ -153,9 +144,9 @@ class SystemdTest {
 
     @Test
     void aPortInUseIsTheStatusAfterTheFailedStart() throws Exception {
-        int port = Ports.free(2);
-        try (ServerSocket taken = new ServerSocket(port);
-                NodeProcess node = node(port, "pd1=http://127.0.0.1:" + (port + 1))) {
+
+        try (NodeProcess node = node(1);
+                ServerSocket taken = new ServerSocket(cluster.spec().clientPort("pd1"))) {
             node.start();
 
             assertEquals(1, node.await(Await.SECONDS));

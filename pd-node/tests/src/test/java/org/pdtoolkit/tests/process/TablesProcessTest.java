@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * pdctl's table names on a real member, with the stores and the TiDB of {@code --workload tidb}.
@@ -29,43 +30,29 @@ class TablesProcessTest {
             " -o raw --jq '.[] | \"\\(.database).\\(.table) \\(.regions) \\(.size_mib)\"'";
 
     @TempDir static Path directory;
-    private static LocalCluster cluster;
+    @AutoClose private static ProcessCluster cluster;
     private static NodeProcess stores;
 
     @BeforeAll
     static void start() throws IOException {
         Pdctl.assumePackaged();
-        cluster = new HostedCluster(1, directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(1, directory).hosted());
         cluster.start();
-        cluster.awaitLeader(Await.LIMIT);
+        cluster.awaitLeader();
         stores =
-                new NodeProcess(
-                        "stores",
-                        List.of(
-                                "stores",
-                                "--pd",
-                                cluster.clientUrls().get(0),
-                                "--workload=tidb",
-                                "--regions=40",
-                                "--write-mib=0",
-                                "--heartbeat=1",
-                                "--region-heartbeat=3",
-                                "--dir=" + directory),
-                        directory.resolve("stores.log"));
+                cluster.addStores(
+                        "--workload=tidb",
+                        "--regions=40",
+                        "--write-mib=0",
+                        "--heartbeat=1",
+                        "--region-heartbeat=3",
+                        "--dir=" + directory);
         stores.start();
         Await.until("the stores", () -> stores.output().contains("have joined"));
         Await.until(
                 "all regions",
                 () -> run("table --databases").exitCode() == 0 && run("table").err().isEmpty());
         ok("config set hot-regions-write-interval 1s");
-    }
-
-    @AfterAll
-    static void stop() {
-        if (cluster != null) {
-            stores.close();
-            cluster.close();
-        }
     }
 
     private static Pdctl.Output run(String line) {

@@ -1,6 +1,7 @@
 package org.pdtoolkit.tests.process;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.pdtoolkit.tests.process.ProcessCluster.flags;
 
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.pdtoolkit.net.support.CertificateMistake;
 import org.pdtoolkit.net.tls.TlsContexts;
 import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Tests that pdctl and the logs of both members name the cause of each TLS mistake. */
@@ -57,27 +59,12 @@ class TlsMistakesTest {
 
     private static NodeProcess start(int member, String scheme, TlsFiles files) throws IOException {
         Path folder = Files.createTempDirectory(directory, "member");
-        String cluster = "m0=%1$s://127.0.0.1:%2$d,m1=%1$s://127.0.0.1:%3$d";
-        List<String> flags = new ArrayList<>(flags(files));
-        flags.addAll(
-                List.of(
-                        "--name=m" + member,
-                        "--data-dir=" + folder.resolve("data"),
-                        "--client-urls=" + scheme + "://127.0.0.1:" + (port + 2 * member),
-                        "--peer-urls=" + scheme + "://127.0.0.1:" + (port + 2 * member + 1),
-                        "--initial-cluster=" + cluster.formatted(scheme, port + 1, port + 3),
-                        "--client-cert-allowed-cn=node",
-                        "--peer-cert-allowed-cn=node"));
-        NodeProcess node = new NodeProcess("m" + member, flags, folder.resolve("log"));
-        node.start();
-        return node;
-    }
-
-    private static List<String> flags(TlsFiles files) {
-        return List.of(
-                "--cacert=" + files.authority().orElseThrow(),
-                "--cert=" + files.certificate(),
-                "--key=" + files.key());
+        ClusterSpec spec =
+                ClusterSpec.named(List.of("m0", "m1"), folder)
+                        .firstPort(port)
+                        .flags(flags(files))
+                        .flags("--client-cert-allowed-cn=node", "--peer-cert-allowed-cn=node");
+        return new ProcessCluster(scheme.equals("https") ? spec.https() : spec).start("m" + member);
     }
 
     private static void awaitLog(NodeProcess node, String pattern) {

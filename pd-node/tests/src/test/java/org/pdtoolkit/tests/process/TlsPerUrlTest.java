@@ -3,20 +3,18 @@ package org.pdtoolkit.tests.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
-import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.TestHttp;
 
 /**
  * Tests that the client port and the peer port each use TLS only if their URL is https. Configuring
@@ -35,19 +33,14 @@ class TlsPerUrlTest {
         int port = Ports.free(2);
         String clientUrl = clientScheme + "://127.0.0.1:" + port;
         String peerUrl = peerScheme + "://127.0.0.1:" + (port + 1);
-        List<String> flags =
-                List.of(
-                        "--etcd-only",
-                        "--name=m1",
-                        "--data-dir=" + directory.resolve("data"),
-                        "--client-urls=" + clientUrl,
-                        "--peer-urls=" + peerUrl,
-                        "--cert=" + papers.certificate(),
-                        "--key=" + papers.key(),
-                        "--cacert=" + papers.authority().orElseThrow());
-        try (NodeProcess node = new NodeProcess("m1", flags, directory.resolve("log"))) {
-            node.start();
-            node.awaitOutput("ready to serve client requests");
+        ClusterSpec spec = ClusterSpec.of(0, directory).flags(ProcessCluster.flags(papers));
+        try (ProcessCluster cluster = new ProcessCluster(spec)) {
+            cluster.start(
+                            "m1",
+                            "--etcd-only",
+                            "--client-urls=" + clientUrl,
+                            "--peer-urls=" + peerUrl)
+                    .awaitOutput("ready to serve client requests");
             assertAnswers(certificates, clientUrl + "/version", "\"etcdserver\":");
             assertAnswers(certificates, peerUrl + "/members", peerUrl);
         }
@@ -55,17 +48,13 @@ class TlsPerUrlTest {
 
     private static void assertAnswers(Certificates certificates, String url, String text)
             throws Exception {
-        HttpResponse<String> answer = get(certificates, url);
+        HttpResponse<String> answer =
+                new TestHttp(
+                                HttpClient.newBuilder()
+                                        .sslContext(certificates.clientContext())
+                                        .build())
+                        .get(url);
         assertEquals(200, answer.statusCode(), answer.body());
         assertTrue(answer.body().contains(text), answer.body());
-    }
-
-    private static HttpResponse<String> get(Certificates certificates, String url)
-            throws Exception {
-        HttpClient client =
-                HttpClient.newBuilder().sslContext(certificates.clientContext()).build();
-        return client.send(
-                HttpRequest.newBuilder(URI.create(url)).timeout(Await.LIMIT).build(),
-                HttpResponse.BodyHandlers.ofString());
     }
 }

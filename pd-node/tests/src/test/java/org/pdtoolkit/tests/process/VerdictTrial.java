@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.tools.simulator.StoreSimulator;
@@ -59,7 +60,7 @@ final class VerdictTrial implements AutoCloseable {
 
     private final SplittableRandom random;
     private final Path directory;
-    private final HostedCluster cluster;
+    private final ProcessCluster cluster;
     private final VerdictChecks checks = new VerdictChecks(this::read, this::truth);
     private StoreSimulator stores;
     private final List<RewritingRelay> relays = new ArrayList<>();
@@ -71,13 +72,17 @@ final class VerdictTrial implements AutoCloseable {
     VerdictTrial(long seed, Path directory) {
         random = new SplittableRandom(seed);
         this.directory = directory;
-        cluster = new HostedCluster(2, directory, Elections.slowWith("--sync-store-config=false"));
+        cluster =
+                new ProcessCluster(
+                        ClusterSpec.of(2, directory)
+                                .hosted()
+                                .flags(Elections.slowWith("--sync-store-config=false")));
     }
 
     /** Starts the cluster, and waits until every verdict is yes. */
     void start(boolean tiflash) {
         cluster.start();
-        cluster.awaitLeader(Await.LIMIT);
+        cluster.awaitLeader();
         String shape =
                 ("--stores %d --regions %d --zones %d --tiflash %d --tiflash-start 8 --heartbeat 1"
                                 + " --region-heartbeat 6 --down-after 1 --write-mib 0"
@@ -238,8 +243,8 @@ final class VerdictTrial implements AutoCloseable {
     }
 
     /** Deletes the leader's key, so that the same member wins a new term at once. */
-    static void reelect(HostedCluster cluster) {
-        String leader = cluster.awaitLeader(Await.LIMIT);
+    static void reelect(ProcessCluster cluster) {
+        String leader = cluster.awaitLeader();
         String url = cluster.clientUrl(leader);
         String id =
                 TestHttp.plain()
@@ -258,7 +263,7 @@ final class VerdictTrial implements AutoCloseable {
         Await.until(
                 "the new term",
                 () -> TestHttp.plain().outcome("POST", url + "/v3/kv/range", key).contains("kvs"));
-        assertEquals(leader, cluster.awaitLeader(Await.LIMIT));
+        assertEquals(leader, cluster.awaitLeader());
     }
 
     private void setVoters(int count) {
@@ -279,7 +284,7 @@ final class VerdictTrial implements AutoCloseable {
     /** Checks the verdicts under the present leader, and from the first moment of the next one. */
     private void judge(boolean calm) {
         checks.run(calm, round++);
-        String next = cluster.awaitLeader(Await.LIMIT).equals("pd1") ? "pd2" : "pd1";
+        String next = cluster.awaitLeader().equals("pd1") ? "pd2" : "pd1";
         cluster.transferLeader(next, Await.LIMIT);
         Await.until(
                 "the regions' heartbeats",

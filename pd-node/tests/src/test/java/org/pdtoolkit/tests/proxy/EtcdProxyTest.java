@@ -46,10 +46,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.EtcdSession;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.MaintenanceGrpc;
 import org.pdtoolkit.wire.etcdserverpb.Member;
@@ -74,45 +74,37 @@ class EtcdProxyTest {
     };
 
     @TempDir static Path directory;
-    private static LocalCluster cluster;
-    private static final List<NodeProcess> joined = new ArrayList<>();
-    private static ProxyProcess proxy;
+    private static ProcessCluster cluster;
+
+    private static ProxyClient proxy;
     private static Client client;
 
     @BeforeAll
     static void start() {
         cluster =
-                new LocalCluster(
-                        List.of("file", "file", "file"),
-                        directory,
-                        List.of("--etcd-only", "--strict-reconfig-check=false"));
+                new ProcessCluster(
+                        ClusterSpec.of(3, directory)
+                                .flags("--etcd-only", "--strict-reconfig-check=false"));
         cluster.start();
         proxy = proxy("proxy", "on").start();
         proxy.awaitEndpoints(Set.copyOf(cluster.clientUrls()));
         client = Client.builder().endpoints(proxy.url()).build();
     }
 
-    private static ProxyProcess proxy(String name, String mode) {
-        return ProxyProcess.plain(
-                name, directory, "--proxy=" + mode, initialCluster(), QUICK[0], QUICK[1]);
-    }
-
-    /**
-     * Returns the flag with the initial members, which is all that the proxy knows about the
-     * cluster.
-     */
-    private static String initialCluster() {
-        return cluster.arguments(0).stream()
-                .filter(flag -> flag.startsWith("--initial-cluster="))
-                .findFirst()
-                .orElseThrow();
+    private static ProxyClient proxy(String name, String mode) {
+        return ProxyClient.plain(
+                cluster,
+                name,
+                "--proxy=" + mode,
+                cluster.spec().initialCluster(),
+                QUICK[0],
+                QUICK[1]);
     }
 
     @AfterAll
     static void stop() {
         client.close();
-        proxy.close();
-        joined.forEach(NodeProcess::close);
+
         cluster.close();
     }
 
@@ -165,15 +157,17 @@ class EtcdProxyTest {
     @Test
     @Order(1)
     void theProxyPersistsOnlyThePeerUrls() throws IOException {
-        try (Stream<Path> files = Files.walk(proxy.dataDir()).filter(Files::isRegularFile)) {
-            assertEquals(List.of(proxy.dataDir().resolve("proxy/cluster")), files.toList());
+        try (Stream<Path> files =
+                Files.walk(cluster.dataDir("proxy")).filter(Files::isRegularFile)) {
+            assertEquals(
+                    List.of(cluster.dataDir("proxy").resolve("proxy/cluster")), files.toList());
         }
     }
 
     @Test
     @Order(2)
     void aReadOnlyProxyPassesReadsAndWatches() throws Exception {
-        try (ProxyProcess reader = proxy("reader", "readonly").start();
+        try (ProxyClient reader = proxy("reader", "readonly").start();
                 Client readOnly = Client.builder().endpoints(reader.url()).build();
                 EtcdSession session = EtcdSession.anonymous(reader.url())) {
             reader.awaitEndpoints(Set.copyOf(cluster.clientUrls()));
@@ -324,22 +318,8 @@ class EtcdProxyTest {
 
     /** Starts a member that joins through the proxy's URL. */
     private static String join(String name) {
-        int port = Ports.free(2);
-        String url = "http://127.0.0.1:" + port;
-        NodeProcess node =
-                new NodeProcess(
-                        name,
-                        List.of(
-                                "--name=" + name,
-                                "--data-dir=" + directory.resolve(name).resolve("data"),
-                                "--client-urls=" + url,
-                                "--peer-urls=http://127.0.0.1:" + (port + 1),
-                                "--join=" + proxy.url(),
-                                "--etcd-only",
-                                "--strict-reconfig-check=false"),
-                        directory.resolve(name).resolve("log"));
-        joined.add(node);
-        node.start();
+        String url = cluster.clientUrl(name);
+        NodeProcess node = cluster.start(name, "--join=" + proxy.url());
         node.awaitWhileAlive(name + " serving", () -> answers(url));
         return url;
     }

@@ -16,14 +16,14 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.EtcdSession;
-import org.pdtoolkit.tests.process.HostedCluster;
-import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.pdpb.AllocIDRequest;
 import org.pdtoolkit.wire.pdpb.GetMembersRequest;
@@ -42,32 +42,25 @@ class PdProxyTest {
             Metadata.Key.of("pd-forwarded-host", Metadata.ASCII_STRING_MARSHALLER);
 
     @TempDir static Path directory;
-    private static LocalCluster cluster;
-    private static ProxyProcess proxy;
-    private static ProxyProcess reader;
+    @AutoClose private static ProcessCluster cluster;
+    private static ProxyClient proxy;
+    private static ProxyClient reader;
     private static String leader;
 
     @BeforeAll
     static void start() {
-        cluster = new HostedCluster(3, directory, Elections.SLOW);
+        cluster = new ProcessCluster(ClusterSpec.of(3, directory).hosted().flags(Elections.SLOW));
         cluster.start();
         String endpoints = "--endpoints=" + String.join(",", cluster.clientUrls());
-        proxy = ProxyProcess.plain("proxy", directory, "--proxy=on", endpoints).start();
-        reader = ProxyProcess.plain("reader", directory, "--proxy=readonly", endpoints).start();
-        cluster.awaitLeader(Await.LIMIT);
-        leader = cluster.clientUrl(cluster.awaitLeader(Await.LIMIT));
+        proxy = ProxyClient.plain(cluster, "proxy", "--proxy=on", endpoints).start();
+        reader = ProxyClient.plain(cluster, "reader", "--proxy=readonly", endpoints).start();
+        cluster.awaitLeader();
+        leader = cluster.leaderUrl();
         proxy.awaitEndpoints(Set.copyOf(cluster.clientUrls()));
         reader.awaitEndpoints(Set.copyOf(cluster.clientUrls()));
     }
 
-    @AfterAll
-    static void stop() {
-        reader.close();
-        proxy.close();
-        cluster.close();
-    }
-
-    private static Channel toLeader(ProxyProcess through) {
+    private static Channel toLeader(ProxyClient through) {
         Metadata metadata = new Metadata();
         metadata.put(FORWARDED_HOST, leader);
         return ClientInterceptors.intercept(
@@ -99,7 +92,7 @@ class PdProxyTest {
     @Test
     void timestampsPassEvenAReadOnlyProxy() throws Exception {
         long last = 0;
-        for (ProxyProcess through : List.of(proxy, reader, proxy)) {
+        for (ProxyClient through : List.of(proxy, reader, proxy)) {
             BlockingQueue<TsoResponse> answers = new ArrayBlockingQueue<>(10);
             StreamObserver<TsoRequest> stream =
                     PDGrpc.newStub(toLeader(through)).tso(into(answers));
@@ -141,9 +134,9 @@ class PdProxyTest {
 
     @Test
     void httpRequestsAreForwarded() {
-        String name = "\"name\": \"" + cluster.awaitLeader(Await.LIMIT) + "\"";
+        String name = "\"name\": \"" + cluster.awaitLeader() + "\"";
         assertTrue(proxy.get("/pd/api/v1/leader").body().contains(name));
-        for (ProxyProcess through : List.of(proxy, reader)) {
+        for (ProxyClient through : List.of(proxy, reader)) {
             String members = through.get("/pd/api/v1/members").body();
             cluster.clientUrls().forEach(url -> assertTrue(members.contains(url), members));
         }

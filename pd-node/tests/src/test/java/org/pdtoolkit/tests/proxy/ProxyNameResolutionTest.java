@@ -7,14 +7,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Ports;
 
 /** Changes the address behind a member's host name while a gRPC client stays on the proxy. */
@@ -23,17 +25,25 @@ class ProxyNameResolutionTest {
     @TempDir private Path directory;
 
     private final int clientPort = Ports.free(1);
-    private final String peerUrl = "http://127.0.0.1:" + Ports.free(1);
-    private final String proxyUrl = "http://127.0.0.1:" + Ports.free(1);
+    @AutoClose private ProcessCluster cluster;
 
     /** A Kubernetes pod gets its DNS record late, and another address after each restart. */
     @Test
     void aClientReachesAMemberWhoseNameResolvesLateAndThenMoves() throws IOException {
         writeHosts("");
-        try (NodeProcess before = member("127.0.0.2");
-                NodeProcess after = member("127.0.0.3");
-                NodeProcess proxy = proxy();
-                PdEndpoints client = new PdEndpoints(List.of(proxyUrl))) {
+        List<String> jvm = List.of("-Djdk.net.hosts.file=" + directory.resolve("hosts"));
+        cluster = new ProcessCluster(ClusterSpec.of(1, directory).jvmFlags(name -> jvm));
+        String proxyUrl = cluster.clientUrl("proxy");
+        NodeProcess before = member("127.0.0.2");
+        NodeProcess after = member("127.0.0.3");
+        NodeProcess proxy =
+                cluster.addProxy(
+                        "proxy",
+                        "--proxy=on",
+                        cluster.spec().initialCluster(),
+                        "--proxy-refresh-interval=500ms",
+                        "--proxy-failure-wait=500ms");
+        try (PdEndpoints client = new PdEndpoints(List.of(proxyUrl))) {
             before.start();
             proxy.start();
             proxy.awaitOutput("the members' client URLs are");
@@ -61,31 +71,9 @@ class ProxyNameResolutionTest {
     }
 
     private NodeProcess member(String address) {
-        return node(
+        return cluster.add(
                 "pd1",
                 "--client-urls=http://" + address + ":" + clientPort,
-                "--advertise-client-urls=http://pd1.test:" + clientPort,
-                "--peer-urls=" + peerUrl);
-    }
-
-    private NodeProcess proxy() {
-        return node(
-                "proxy",
-                "--proxy=on",
-                "--client-urls=" + proxyUrl,
-                "--proxy-refresh-interval=500ms",
-                "--proxy-failure-wait=500ms");
-    }
-
-    private NodeProcess node(String name, String... flags) {
-        List<String> arguments = new ArrayList<>(List.of(flags));
-        arguments.add("--name=" + name);
-        arguments.add("--data-dir=" + directory.resolve(name));
-        arguments.add("--initial-cluster=pd1=" + peerUrl);
-        return new NodeProcess(
-                name,
-                arguments,
-                directory.resolve(name + ".log"),
-                List.of("-Djdk.net.hosts.file=" + directory.resolve("hosts")));
+                "--advertise-client-urls=http://pd1.test:" + clientPort);
     }
 }

@@ -19,12 +19,12 @@ import org.pdtoolkit.wire.etcdserverpb.TxnRequest;
 final class ReadOnlyRefusals {
     private ReadOnlyRefusals() {}
 
-    static void check(ProxyProcess proxy, EtcdSession session) {
+    static void check(ProxyClient proxy, EtcdSession session) {
         overHttp(proxy);
         overGrpc(session);
     }
 
-    private static void overHttp(ProxyProcess proxy) {
+    private static void overHttp(ProxyClient proxy) {
         assertEquals(200, proxy.get("/health").statusCode());
         assertEquals(200, proxy.get("/version").statusCode());
         assertEquals(200, proxy.post("/v3/kv/range", "{\"key\":\"aA==\"}").statusCode());

@@ -23,16 +23,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.net.support.Certificates;
 import org.pdtoolkit.net.tls.TlsFiles;
-import org.pdtoolkit.tests.process.LocalCluster;
+import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
+import org.pdtoolkit.tests.support.TestHttp;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
 
@@ -45,47 +48,35 @@ class SecureProxyTest {
     @TempDir static Path directory;
     private static Certificates certificates;
     private static TlsFiles papers;
-    private static LocalCluster member;
+    @AutoClose private static ProcessCluster member;
 
     @BeforeAll
     static void start() throws Exception {
         certificates = Certificates.issue();
         papers = certificates.files(directory, true);
         member =
-                new LocalCluster(
-                        List.of("file"),
-                        directory,
-                        List.of("--etcd-only"),
-                        name -> List.of(),
-                        Optional.of(papers));
+                new ProcessCluster(
+                        ClusterSpec.of(1, directory).flags("--etcd-only"), Optional.of(papers));
         member.start();
     }
 
-    @AfterAll
-    static void stop() {
-        member.close();
-    }
-
-    private static ProxyProcess proxy(
-            String name, String scheme, TlsFiles shows, TlsFiles trusts, String members)
+    private static ProxyClient proxy(String name, String scheme, TlsFiles trusts, String members)
             throws Exception {
         HttpClient http =
                 scheme.equals("https")
                         ? HttpClient.newBuilder().sslContext(certificates.clientContext()).build()
                         : HttpClient.newHttpClient();
-        return new ProxyProcess(
-                name,
-                directory,
-                scheme,
-                http,
-                List.of(
+        String url = member.clientUrl(name).replace("https", scheme);
+        NodeProcess process =
+                member.addProxy(
+                        name,
                         "--proxy=on",
                         // The first handshake of a cold JVM can take seconds on a busy machine.
                         "--proxy-dial-timeout=30s",
                         members,
-                        "--cert=" + shows.certificate(),
-                        "--key=" + shows.key(),
-                        "--cacert=" + trusts.authority().orElseThrow()));
+                        "--client-urls=" + url,
+                        "--cacert=" + trusts.authority().orElseThrow());
+        return new ProxyClient(process, url, new TestHttp(http));
     }
 
     private static SslContext grpcContext() throws Exception {
@@ -99,17 +90,10 @@ class SecureProxyTest {
         return member.clientUrls().get(0);
     }
 
-    /** Returns the flag with the member's peer URL. */
-    private static String byPeerUrl() {
-        return member.arguments(0).stream()
-                .filter(flag -> flag.startsWith("--initial-cluster="))
-                .findFirst()
-                .orElseThrow();
-    }
-
     @Test
     void clientsBehindTlsReachMembersBehindTls() throws Exception {
-        try (ProxyProcess proxy = proxy("both", "https", papers, papers, byPeerUrl()).start()) {
+        try (ProxyClient proxy =
+                proxy("both", "https", papers, member.spec().initialCluster()).start()) {
             proxy.awaitEndpoints(Set.of(clientUrl()));
             assertTrue(proxy.get("/version").body().contains("\"etcdserver\":"));
             try (Client client =
@@ -122,8 +106,8 @@ class SecureProxyTest {
     /** The client uses plaintext; only the connection from the proxy to the member uses TLS. */
     @Test
     void clientsInTheClearReachMembersBehindTls() throws Exception {
-        try (ProxyProcess proxy =
-                proxy("inside", "http", papers, papers, "--endpoints=" + clientUrl()).start()) {
+        try (ProxyClient proxy =
+                proxy("inside", "http", papers, "--endpoints=" + clientUrl()).start()) {
             proxy.awaitEndpoints(Set.of(clientUrl()));
             assertTrue(proxy.get("/version").body().contains("\"etcdserver\":"));
             try (Client client = Client.builder().endpoints(proxy.url()).build()) {
@@ -155,9 +139,10 @@ class SecureProxyTest {
     void membersThatAreNotTrustedAreNamedInTheLog() throws Exception {
         TlsFiles other =
                 Certificates.issue().files(Files.createDirectory(directory.resolve("other")), true);
-        for (String members : List.of(byPeerUrl(), "--endpoints=" + clientUrl())) {
+        for (String members :
+                List.of(member.spec().initialCluster(), "--endpoints=" + clientUrl())) {
             String name = "mistaken-" + members.substring(2, members.indexOf('='));
-            try (ProxyProcess proxy = proxy(name, "http", papers, other, members).start()) {
+            try (ProxyClient proxy = proxy(name, "http", other, members).start()) {
                 Await.until("reason", () -> proxy.process().output().contains(UNTRUSTED));
                 assertEquals(Set.of(), proxy.endpoints());
                 assertEquals(503, proxy.get("/version").statusCode());

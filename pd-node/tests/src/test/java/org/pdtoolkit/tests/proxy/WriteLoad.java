@@ -23,7 +23,7 @@ final class WriteLoad implements AutoCloseable {
     private static final long PAUSE_NANOS = 15_000_000;
 
     private final KV kv;
-    private final ProxyProcess proxy;
+    private final ProxyClient proxy;
     private final PdEndpoints members;
     private final String prefix;
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -37,7 +37,7 @@ final class WriteLoad implements AutoCloseable {
         boolean of(String key) throws InterruptedException;
     }
 
-    WriteLoad(KV kv, ProxyProcess proxy, PdEndpoints members, String prefix) {
+    WriteLoad(KV kv, ProxyClient proxy, PdEndpoints members, String prefix) {
         this.kv = kv;
         this.proxy = proxy;
         this.members = members;

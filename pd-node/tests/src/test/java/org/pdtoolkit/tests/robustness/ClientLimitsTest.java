@@ -26,8 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,8 +39,8 @@ import org.pdtoolkit.net.port.RawBytesMarshaller;
 import org.pdtoolkit.net.support.RawCall;
 import org.pdtoolkit.tests.process.EtcdSession;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
 import org.pdtoolkit.wire.etcdserverpb.PutRequest;
 import org.pdtoolkit.wire.etcdserverpb.RangeRequest;
@@ -56,7 +56,7 @@ class ClientLimitsTest {
     private static final ByteString LARGE = ByteString.copyFromUtf8("large");
 
     @TempDir static Path directory;
-    private static SmallCluster cluster;
+    @AutoClose private static ProcessCluster cluster;
     private static NodeProcess proxy;
     private static String memberUrl;
     private static String proxyUrl;
@@ -67,51 +67,35 @@ class ClientLimitsTest {
 
     @BeforeAll
     static void start() {
-        cluster = new SmallCluster(1, directory, SmallCluster.SLOW_ELECTIONS);
+        cluster = SmallHeaps.start(1, directory, SmallHeaps.SLOW_ELECTIONS);
         memberUrl = cluster.leaderUrl();
-        proxyUrl = "http://127.0.0.1:" + Ports.free(1);
-        List<String> flags =
-                List.of(
-                        "--proxy=on",
-                        "--endpoints=" + memberUrl,
-                        "--data-dir=" + directory.resolve("proxy"),
-                        "--client-urls=" + proxyUrl);
-        proxy =
-                new NodeProcess(
-                        "proxy", flags, directory.resolve("proxy.log"), SmallCluster.JVM_FLAGS);
+        proxyUrl = cluster.clientUrl("proxy");
+        proxy = cluster.addProxy("proxy", "--proxy=on", "--endpoints=" + memberUrl);
         proxy.start();
         for (int i = 0; i < 3; i++) {
             KVGrpc.newBlockingStub(cluster.channel(memberUrl))
                     .put(PutRequest.newBuilder().setKey(LARGE).setValue(key(1_000_000)).build());
         }
-        Await.until("the proxy", () -> cluster.members().endpoints().members(proxyUrl).isPresent());
+        Await.until("the proxy", () -> cluster.endpoints().members(proxyUrl).isPresent());
     }
 
     @AfterEach
     void othersAreServedAndTheMemoryIsReleased() throws IOException {
         try {
-            Await.until(
-                    "a response",
-                    () -> cluster.members().endpoints().members(proxyUrl).isPresent());
+            Await.until("a response", () -> cluster.endpoints().members(proxyUrl).isPresent());
         } finally {
             channels.forEach(ManagedChannel::shutdownNow);
             for (Socket socket : sockets) {
                 socket.close();
             }
         }
-        cluster.members().nodes().forEach(SmallCluster::assertHealthy);
-        SmallCluster.assertHealthy(proxy);
+        cluster.nodes().forEach(SmallHeaps::assertHealthy);
+        SmallHeaps.assertHealthy(proxy);
         Await.until("the release", () -> metric("pd_client_memory_bytes") == 0);
     }
 
-    @AfterAll
-    static void stop() {
-        proxy.close();
-        cluster.close();
-    }
-
     private static long metric(String name) {
-        return SmallCluster.http(memberUrl, "GET", "/metrics", "")
+        return SmallHeaps.http(memberUrl, "GET", "/metrics", "")
                 .body()
                 .lines()
                 .filter(line -> line.startsWith(name + "{"))
@@ -135,7 +119,7 @@ class ClientLimitsTest {
 
     private ManagedChannel connect(String url) {
         ManagedChannel channel =
-                NettyChannelBuilder.forAddress(SmallCluster.address(url))
+                NettyChannelBuilder.forAddress(SmallHeaps.address(url))
                         .usePlaintext()
                         .flowControlWindow(64 << 10)
                         .build();
@@ -285,7 +269,7 @@ class ClientLimitsTest {
             Socket socket = new Socket();
             sockets.add(socket);
             socket.setReceiveBufferSize(4_096);
-            socket.connect(SmallCluster.address(memberUrl));
+            socket.connect(SmallHeaps.address(memberUrl));
             try {
                 socket.getOutputStream().write(head);
             } catch (SocketException refused) {
@@ -306,7 +290,7 @@ class ClientLimitsTest {
             })
     void aResetFollowsTheTrailers(String method) throws Exception {
         for (String url : List.of(memberUrl, proxyUrl)) {
-            try (RawCall call = new RawCall(SmallCluster.address(url), method)) {
+            try (RawCall call = new RawCall(SmallHeaps.address(url), method)) {
                 if (!method.endsWith("Unknown")) {
                     ByteBuf malformed = Unpooled.buffer();
                     RawCall.write(malformed, new byte[] {-1});

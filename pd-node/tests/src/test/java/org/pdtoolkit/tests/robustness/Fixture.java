@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.wire.JsonTree;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
@@ -70,7 +71,7 @@ final class Fixture {
             {"group_id":"pd","id":"default","role":"voter","count":3}]}]\
             """;
 
-    private final SmallCluster cluster;
+    private final ProcessCluster cluster;
     private final String listener;
     private final Map<?, ?> defaults;
     private String leader;
@@ -80,7 +81,7 @@ final class Fixture {
      *
      * @param listener URL of a socket that this test owns
      */
-    Fixture(SmallCluster cluster, String listener) {
+    Fixture(ProcessCluster cluster, String listener) {
         this.cluster = cluster;
         this.listener = listener;
         this.leader = cluster.leaderUrl();
@@ -186,7 +187,7 @@ final class Fixture {
                     List.of(
                             PutStoreRequest.newBuilder()
                                     .setHeader(cluster.header())
-                                    .setStore(SmallCluster.store(id))
+                                    .setStore(SmallHeaps.store(id))
                                     .build()));
             http("POST", V1 + "/store/" + id + "/state?state=Up", "");
             StoreStats.Builder stats =
@@ -283,6 +284,6 @@ final class Fixture {
     }
 
     private RawHttp.Response http(String method, String target, String body) {
-        return SmallCluster.http(leader, method, target, body);
+        return SmallHeaps.http(leader, method, target, body);
     }
 }

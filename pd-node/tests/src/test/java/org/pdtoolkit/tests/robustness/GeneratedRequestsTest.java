@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
 import org.pdtoolkit.tests.support.Seeds;
 import org.pdtoolkit.wire.JsonTree;
@@ -93,7 +93,7 @@ class GeneratedRequestsTest {
     private final AtomicLong next = new AtomicLong(Long.getLong("first", 0));
     private final List<TimestampWatch.Gap> gaps = new ArrayList<>();
     private final List<TimestampWatch.Gap> leaderChangeGaps = new ArrayList<>();
-    private SmallCluster cluster;
+    private ProcessCluster cluster;
     private Fixture fixture;
     private long seed;
 
@@ -105,7 +105,7 @@ class GeneratedRequestsTest {
     @Test
     @Tag("slow")
     void noRequestStopsTheCluster() throws Exception {
-        run("noRequestStopsTheCluster", 25, 1, 3_000, SmallCluster.SLOW_ELECTIONS);
+        run("noRequestStopsTheCluster", 25, 1, 3_000, SmallHeaps.SLOW_ELECTIONS);
     }
 
     @Test
@@ -118,7 +118,7 @@ class GeneratedRequestsTest {
                 batches.first(),
                 Integer.getInteger("batches", batches.count()),
                 Integer.getInteger("batch", 20_000),
-                batches.fresh() ? SmallCluster.SLOW_ELECTIONS : new String[0]);
+                batches.fresh() ? SmallHeaps.SLOW_ELECTIONS : new String[0]);
     }
 
     private void run(String test, long defaultSeed, int batches, int batchSize, String... flags)
@@ -129,7 +129,7 @@ class GeneratedRequestsTest {
                         .formatted(getClass().getSimpleName(), test, seed, directory);
         System.out.println(repeat);
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                SmallCluster started = new SmallCluster(3, directory, flags)) {
+                ProcessCluster started = SmallHeaps.start(3, directory, flags)) {
             cluster = started;
             fixture = new Fixture(cluster, "http://127.0.0.1:" + listener.getLocalPort());
             runBatches(batches, batchSize);
@@ -145,7 +145,7 @@ class GeneratedRequestsTest {
     private void runBatches(int batches, int batchSize) throws Exception {
         fixture.restore(1);
         chooseTargets();
-        try (TimestampWatch watch = new TimestampWatch(cluster.members())) {
+        try (TimestampWatch watch = new TimestampWatch(cluster)) {
             for (int batch = 0; batch < batches; batch++) {
                 for (int sent = 0; sent < batchSize; sent += ROUND) {
                     sendRound(
@@ -223,16 +223,16 @@ class GeneratedRequestsTest {
     }
 
     private void checkMembers() {
-        for (NodeProcess node : cluster.members().nodes()) {
-            SmallCluster.assertAlive(node);
-            for (String trace : SmallCluster.stackTraces(node)) {
+        for (NodeProcess node : cluster.nodes()) {
+            SmallHeaps.assertAlive(node);
+            for (String trace : SmallHeaps.stackTraces(node)) {
                 results.found(
                         "stack trace" + trace.substring(trace.indexOf("\n\tat ")).hashCode(),
                         trace);
             }
             String body =
-                    SmallCluster.http(
-                                    cluster.members().clientUrl(node.name()),
+                    SmallHeaps.http(
+                                    cluster.clientUrl(node.name()),
                                     "GET",
                                     "/pd/api/v1/admin/failures",
                                     "")
@@ -266,13 +266,13 @@ class GeneratedRequestsTest {
 
     /** Makes the leader resign, or kills it, and returns its process once another member leads. */
     private NodeProcess changeLeader(boolean resign) {
-        LocalCluster members = cluster.members();
-        NodeProcess former = members.node(members.awaitLeader(Await.LIMIT));
+        ProcessCluster members = cluster;
+        NodeProcess former = members.node(members.awaitLeader());
         if (resign) {
             Await.until(
                     "resignation",
                     () ->
-                            SmallCluster.http(members.clientUrl(former.name()), "POST", RESIGN, "")
+                            SmallHeaps.http(members.clientUrl(former.name()), "POST", RESIGN, "")
                                             .status()
                                     == 200);
         } else {
@@ -287,6 +287,6 @@ class GeneratedRequestsTest {
     private void restart(NodeProcess node) {
         node.close();
         node.start();
-        cluster.awaitAll();
+        SmallHeaps.awaitAll(cluster);
     }
 }

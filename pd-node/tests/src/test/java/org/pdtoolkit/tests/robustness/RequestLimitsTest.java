@@ -2,7 +2,7 @@ package org.pdtoolkit.tests.robustness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.pdtoolkit.tests.robustness.SmallCluster.http;
+import static org.pdtoolkit.tests.robustness.SmallHeaps.http;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
@@ -19,8 +19,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pdtoolkit.net.support.RawHttp;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.pdpb.QueryRegionRequest;
 
 /** Tests the limits in LIMITS.md on a leader, a follower and a proxy with heaps of 256 MiB. */
@@ -41,23 +41,15 @@ class RequestLimitsTest {
     private static final String TINY_VALUES = "[" + "{},".repeat(1_500_000) + "{}]";
 
     @TempDir static Path directory;
-    private static SmallCluster cluster;
+    @AutoClose private static ProcessCluster cluster;
     private static NodeProcess proxy;
     private static String proxyUrl;
 
     @BeforeAll
     static void start() {
-        cluster = new SmallCluster(2, directory, SmallCluster.SLOW_ELECTIONS);
-        proxyUrl = "http://127.0.0.1:" + Ports.free(1);
-        List<String> flags =
-                List.of(
-                        "--proxy=readonly",
-                        "--endpoints=" + cluster.leaderUrl(),
-                        "--data-dir=" + directory.resolve("proxy"),
-                        "--client-urls=" + proxyUrl);
-        proxy =
-                new NodeProcess(
-                        "proxy", flags, directory.resolve("proxy.log"), SmallCluster.JVM_FLAGS);
+        cluster = SmallHeaps.start(2, directory, SmallHeaps.SLOW_ELECTIONS);
+        proxyUrl = cluster.clientUrl("proxy");
+        proxy = cluster.addProxy("proxy", "--proxy=readonly", "--endpoints=" + cluster.leaderUrl());
         proxy.start();
         Await.until("proxy", RequestLimitsTest::proxyForwards);
     }
@@ -66,21 +58,15 @@ class RequestLimitsTest {
         try {
             return http(proxyUrl, "GET", "/version", "").status() == 200;
         } catch (UncheckedIOException notListening) {
-            SmallCluster.assertHealthy(proxy);
+            SmallHeaps.assertHealthy(proxy);
             return false;
         }
     }
 
     @AfterEach
     void everyProcessIsHealthy() {
-        cluster.members().nodes().forEach(SmallCluster::assertHealthy);
-        SmallCluster.assertHealthy(proxy);
-    }
-
-    @AfterAll
-    static void stop() {
-        proxy.close();
-        cluster.close();
+        cluster.nodes().forEach(SmallHeaps::assertHealthy);
+        SmallHeaps.assertHealthy(proxy);
     }
 
     private static List<String> allUrls() {

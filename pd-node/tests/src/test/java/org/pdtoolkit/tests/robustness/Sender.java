@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.net.support.RawHttp;
+import org.pdtoolkit.tests.process.ProcessCluster;
 
 /** One client that sends generated requests, one at a time, and classifies the responses. */
 final class Sender implements AutoCloseable {
@@ -42,13 +43,13 @@ final class Sender implements AutoCloseable {
         static final Outcome UNANSWERED = new Outcome(Result.UNANSWERED, "");
     }
 
-    private final SmallCluster cluster;
+    private final ProcessCluster cluster;
     private final String leader;
     private final Map<String, Connection> connections = new HashMap<>();
 
     private record Connection(Socket socket, RawHttp http) {}
 
-    Sender(SmallCluster cluster, String leader) {
+    Sender(ProcessCluster cluster, String leader) {
         this.cluster = cluster;
         this.leader = leader;
     }
@@ -93,7 +94,7 @@ final class Sender implements AutoCloseable {
 
     private Connection connection(String url) throws IOException {
         if (!connections.containsKey(url)) {
-            InetSocketAddress address = SmallCluster.address(url);
+            InetSocketAddress address = SmallHeaps.address(url);
             Socket socket = new Socket(address.getAddress(), address.getPort());
             connections.put(url, new Connection(socket, new RawHttp(socket)));
         }

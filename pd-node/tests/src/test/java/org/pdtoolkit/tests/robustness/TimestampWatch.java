@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.process.TsoClient;
 import org.pdtoolkit.tests.support.Await;
 
@@ -40,14 +40,14 @@ final class TimestampWatch implements AutoCloseable {
         }
     }
 
-    private final LocalCluster cluster;
+    private final ProcessCluster cluster;
     private final PdEndpoints endpoints;
     private final TsoClient client;
     private final List<Gap> gaps = new CopyOnWriteArrayList<>();
     private final Thread thread = new Thread(this::run, "timestamp-watch");
     private volatile boolean running = true;
 
-    TimestampWatch(LocalCluster cluster) {
+    TimestampWatch(ProcessCluster cluster) {
         this.cluster = cluster;
         // Use separate connections, as a real client does.
         endpoints = new PdEndpoints(cluster.clientUrls());

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,8 @@ import org.pdtoolkit.tests.process.HeldRegions;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.PdEndpoints;
 import org.pdtoolkit.tests.process.Pdctl;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.process.ProcessCluster;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.TestHttp;
 
 /**
@@ -42,7 +42,7 @@ class RealTidbMembersTest {
     private final String tidbBinary = System.getenv().getOrDefault("TIDB_SERVER", "");
     private final String tikvBinary = System.getenv().getOrDefault("TIKV_SERVER", "");
     private final Deque<AutoCloseable> processes = new ArrayDeque<>();
-    private final int ports = Ports.free(4);
+    private ProcessCluster cluster;
     private Path directory;
     private TidbProcess tidb;
     private int commits;
@@ -62,6 +62,7 @@ class RealTidbMembersTest {
                 "set TIDB_SERVER and TIKV_SERVER to the programs' paths");
         directory =
                 Files.createTempDirectory(Path.of("target").toAbsolutePath(), "real-tidb-members-");
+        cluster = own(new ProcessCluster(ClusterSpec.of(0, directory)));
         NodeProcess first = member(0);
         own(new TikvProcess(tikvBinary, directory.resolve("tikv"), List.of(url(0)))).start();
         new PdApi(own(new PdEndpoints(List.of(url(0))))).get("/stores");
@@ -80,7 +81,7 @@ class RealTidbMembersTest {
 
     private void load(NodeProcess node) throws IOException {
         node.kill();
-        Path data = directory.resolve("pd0");
+        Path data = cluster.dataDir("pd0");
         HeldRegions.addFiles(data, 3);
         HeldRegions held = own(new HeldRegions(List.of(data)));
         long before = reconnects();
@@ -138,29 +139,20 @@ class RealTidbMembersTest {
                 .count();
     }
 
-    private NodeProcess member(int offset, String... more) {
-        String name = "pd" + offset;
-        List<String> flags =
-                new ArrayList<>(
-                        List.of(
-                                "--name=" + name,
-                                "--data-dir=" + directory.resolve(name),
-                                "--client-urls=" + url(offset),
-                                "--peer-urls=" + url(offset + 1)));
-        flags.addAll(List.of(more));
-        NodeProcess node = own(new NodeProcess(name, flags, directory.resolve(name + ".log")));
-        node.start();
+    private NodeProcess member(int number, String... more) {
+        String name = "pd" + number;
+        NodeProcess node = cluster.start(name, more);
         node.awaitWhileAlive(
                 name,
                 () ->
                         TestHttp.plain()
-                                .outcome("GET", url(offset) + "/pd/api/v2/readyz", "")
+                                .outcome("GET", url(number) + "/pd/api/v2/readyz", "")
                                 .startsWith("200"));
         return node;
     }
 
-    private String url(int offset) {
-        return "http://127.0.0.1:" + (ports + offset);
+    private String url(int number) {
+        return cluster.clientUrl("pd" + number);
     }
 
     private <T extends AutoCloseable> T own(T process) {

@@ -22,9 +22,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.Pdctl;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.TestHttp;
 
 /**
@@ -45,7 +46,7 @@ class RealTidbPlacementTest {
     private final Map<Long, TikvProcess> stores = new LinkedHashMap<>();
     private final List<TikvProcess> processes = new ArrayList<>();
     private final TestHttp http = TestHttp.plain();
-    private LocalCluster cluster;
+    private ProcessCluster cluster;
     private TidbProcess tidb;
     private PdApi pd;
     private long west;
@@ -102,7 +103,7 @@ class RealTidbPlacementTest {
         }
         Path directory =
                 Files.createTempDirectory(Path.of("target").toAbsolutePath(), "real-placement-");
-        cluster = new LocalCluster(List.of("file"), directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(1, directory));
         cluster.start();
         cluster.awaitAll(Await.LIMIT);
         pd = new PdApi(cluster.endpoints());

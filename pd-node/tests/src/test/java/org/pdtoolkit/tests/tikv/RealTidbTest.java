@@ -23,9 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.Pdctl;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * Runs real TiDB and TiKV on three members: bootstrap, DDL, a placement policy, a resource group,
@@ -74,7 +75,7 @@ class RealTidbTest {
             group by db_name, table_name order by db_name, table_name
             """;
 
-    private LocalCluster cluster;
+    private ProcessCluster cluster;
     private TikvProcess tikv;
     private TidbProcess tidb;
     private PdApi pd;
@@ -113,7 +114,7 @@ class RealTidbTest {
         }
         Path directory =
                 Files.createTempDirectory(Path.of("target").toAbsolutePath(), "real-tidb-");
-        cluster = new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(List.of("file", "h2", "file"), directory));
         cluster.start();
         cluster.awaitAll(Await.LIMIT);
         pd = new PdApi(cluster.endpoints());
@@ -227,7 +228,7 @@ class RealTidbTest {
 
     private void commitsSurviveTheLeader() {
         tidb.sql("insert into shop.orders values (3, 3, 'before')");
-        cluster.node(cluster.awaitLeader(Await.LIMIT)).kill();
+        cluster.node(cluster.awaitLeader()).kill();
         tidb.sql(
                 "insert into shop.orders values (4, 4, 'after'); create table shop.later (id int)");
         assertEquals("4", tidb.value("select count(*) from shop.orders"));

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
-import org.pdtoolkit.tests.support.Ports;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * Replaces all members under real TiKV stores that run bank transfers, and kills the last old one.
@@ -43,9 +43,9 @@ class RealTikvMembersTest {
     private final List<NodeProcess> added = new ArrayList<>();
     private final List<TikvProcess> stores = new ArrayList<>();
     private final List<String> urls = new ArrayList<>();
-    private final int ports = Ports.free(6);
+
     private Path directory;
-    private LocalCluster old;
+    private ProcessCluster cluster;
     private PdEndpoints members;
     private PdApi pd;
     private BankLoad load;
@@ -53,9 +53,9 @@ class RealTikvMembersTest {
     @AfterEach
     void stop() {
         stores.forEach(TikvProcess::close);
-        added.forEach(NodeProcess::close);
+
         if (members != null) {
-            old.close();
+            cluster.close();
             members.close();
         }
         if (load != null) {
@@ -69,8 +69,8 @@ class RealTikvMembersTest {
         String binary = System.getenv().getOrDefault("TIKV_SERVER", "");
         assumeFalse(binary.isEmpty(), "set TIKV_SERVER to the path of tikv-server");
         start(binary);
-        NodeProcess last = old.node(old.awaitLeader(Await.LIMIT));
-        for (NodeProcess follower : old.nodes()) {
+        NodeProcess last = cluster.node(cluster.awaitLeader());
+        for (NodeProcess follower : cluster.nodes()) {
             if (follower != last) {
                 join();
                 pd.call("DELETE", "/members/name/" + follower.name(), "");
@@ -102,18 +102,18 @@ class RealTikvMembersTest {
     private void start(String binary) throws IOException {
         directory =
                 Files.createTempDirectory(Path.of("target").toAbsolutePath(), "real-tikv-members-");
-        old = new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
-        urls.addAll(old.clientUrls());
-        for (int i = 0; i < old.nodes().size(); i++) {
-            urls.add(url(2 * i));
+        cluster = new ProcessCluster(ClusterSpec.of(List.of("file", "h2", "file"), directory));
+        urls.addAll(cluster.clientUrls());
+        for (int i = 0; i < cluster.nodes().size(); i++) {
+            urls.add(cluster.clientUrl("new" + (i + 1)));
         }
         members = new PdEndpoints(urls);
         pd = new PdApi(members);
-        old.start();
-        old.awaitAll(Await.LIMIT);
+        cluster.start();
+        cluster.awaitAll(Await.LIMIT);
         for (int i = 1; i <= STORES; i++) {
             TikvProcess store =
-                    new TikvProcess(binary, directory.resolve("tikv" + i), old.clientUrls());
+                    new TikvProcess(binary, directory.resolve("tikv" + i), cluster.clientUrls());
             stores.add(store);
             store.start();
         }
@@ -123,29 +123,16 @@ class RealTikvMembersTest {
                     stores.forEach(TikvProcess::check);
                     return pd.get("/cluster/status").path("is_initialized").asBoolean();
                 });
-        load = new BankLoad(old.clientUrls());
+        load = new BankLoad(cluster.clientUrls());
         load.start();
         awaitCommits();
     }
 
-    private String url(int offset) {
-        return "http://127.0.0.1:" + (ports + offset);
-    }
-
     /** Adds a member at a new address, and waits until it is ready. */
     private void join() {
-        int number = added.size();
-        String name = "new" + (number + 1);
-        List<String> flags =
-                List.of(
-                        "--name=" + name,
-                        "--data-dir=" + directory.resolve(name),
-                        "--client-urls=" + url(2 * number),
-                        "--peer-urls=" + url(2 * number + 1),
-                        "--join=" + members.awaitServingLeader());
-        NodeProcess node = new NodeProcess(name, flags, directory.resolve(name + ".log"));
+        String name = "new" + (added.size() + 1);
+        NodeProcess node = cluster.start(name, "--join=" + members.awaitServingLeader());
         added.add(node);
-        node.start();
         node.awaitWhileAlive(
                 name + " as a possible leader",
                 () -> {

@@ -29,9 +29,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /**
  * Runs bank transfers on real TiKV stores while members are killed, paused and lose the leadership,
@@ -76,7 +77,7 @@ class RealTikvTest {
     private final Set<Long> regionsSeen = new HashSet<>();
     private String binary;
     private Path directory;
-    private LocalCluster cluster;
+    private ProcessCluster cluster;
     private PdApi pd;
     private BankLoad load;
     private Instant begin;
@@ -132,7 +133,7 @@ class RealTikvTest {
     private void startCluster() throws IOException {
         directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "real-tikv-");
         log("-Dtikv.seed=" + seed + " -Dtikv.minutes=" + DURATION.toMinutes() + " in " + directory);
-        cluster = new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(List.of("file", "h2", "file"), directory));
         cluster.start();
         cluster.awaitAll(Await.LIMIT);
         pd = new PdApi(cluster.endpoints());
@@ -215,7 +216,7 @@ class RealTikvTest {
     }
 
     private void inject(Fault fault) {
-        NodeProcess leader = cluster.node(cluster.awaitLeader(Await.LIMIT));
+        NodeProcess leader = cluster.node(cluster.awaitLeader());
         List<NodeProcess> followers = new ArrayList<>(cluster.nodes());
         followers.remove(leader);
         NodeProcess follower = followers.get(random.nextInt(followers.size()));

@@ -21,9 +21,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /** Runs TiKV's unmodified Java client against three members with simulated stores. */
 class TikvClientTest {
@@ -35,26 +36,21 @@ class TikvClientTest {
      */
     private static final int KEYSPACE_SPLITS = 2;
 
-    private static LocalCluster cluster;
+    private static ProcessCluster cluster;
     private static NodeProcess stores;
     private static TikvClient client;
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        cluster = new LocalCluster(List.of("file", "h2", "file"), directory, List.of());
+        cluster = new ProcessCluster(ClusterSpec.of(List.of("file", "h2", "file"), directory));
         cluster.start();
-        cluster.awaitLeader(Await.LIMIT);
+        cluster.awaitLeader();
         stores =
-                new NodeProcess(
-                        "stores",
-                        List.of(
-                                "stores",
-                                "--pd=" + String.join(",", cluster.clientUrls()),
-                                "--stores=3",
-                                "--region-heartbeat=1",
-                                "--regions=" + REGIONS,
-                                "--write-mib=0"),
-                        directory.resolve("stores.log"));
+                cluster.addStores(
+                        "--stores=3",
+                        "--region-heartbeat=1",
+                        "--regions=" + REGIONS,
+                        "--write-mib=0");
         stores.start();
         client = new TikvClient(cluster.clientUrls());
         Await.until("regions", TikvClientTest::allRegionsAreThere);
@@ -73,9 +69,7 @@ class TikvClientTest {
         if (client != null) {
             client.close();
         }
-        if (stores != null) {
-            stores.close();
-        }
+
         cluster.close();
     }
 
@@ -143,9 +137,9 @@ class TikvClientTest {
         try {
             for (int i = 0; i < 2; i++) {
                 awaitMore(answers);
-                String old = cluster.awaitLeader(Await.LIMIT);
+                String old = cluster.awaitLeader();
                 cluster.node(old).kill();
-                assertNotEquals(old, cluster.awaitLeader(Await.LIMIT));
+                assertNotEquals(old, cluster.awaitLeader());
                 awaitMore(answers);
                 cluster.node(old).start();
                 Await.until(

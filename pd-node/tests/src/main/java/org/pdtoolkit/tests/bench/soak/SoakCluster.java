@@ -9,7 +9,6 @@ import java.net.HttpURLConnection;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,20 +23,20 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.HttpsURLConnection;
 import org.pdtoolkit.net.tls.TlsFiles;
-import org.pdtoolkit.tests.process.ClusterLayout;
 import org.pdtoolkit.tests.process.DelayProxy;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
 import org.pdtoolkit.tests.process.PdEndpoints;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
 import org.pdtoolkit.wire.pdpb.RequestHeader;
 import org.pdtoolkit.wire.pdpb.ResponseHeader;
 
 /**
- * Three members as users run them: from the launcher, under mutual TLS and roles. Their peer
- * connections pass through proxies.
+ * The soak's calls to, and faults of, a {@link ProcessCluster} as users run it: from the launcher,
+ * under mutual TLS and roles. The peer connections pass through proxies.
  */
 final class SoakCluster implements AutoCloseable {
     static final int HEAP_MIB = 512;
@@ -80,7 +79,7 @@ final class SoakCluster implements AutoCloseable {
 
     private final SoakRun.Options options;
     private final SoakSecurity security;
-    private final LocalCluster local;
+    private final ProcessCluster local;
     private final FailedCalls failures;
     private final List<LogPipe> logs = new ArrayList<>();
     private final Map<String, DelayProxy> proxies = new TreeMap<>();
@@ -94,41 +93,38 @@ final class SoakCluster implements AutoCloseable {
         this.options = options;
         this.failures = failures;
         security = new SoakSecurity(options.directory());
-        int ports = 2 * MEMBERS.size();
-        ClusterLayout layout =
-                new ClusterLayout(MEMBERS, "https", Ports.free(2 * ports), peer -> peer + ports);
-        List<NodeProcess> nodes = MEMBERS.stream().map(name -> member(name, layout)).toList();
-        local =
-                new LocalCluster(
-                        nodes,
-                        observed(new PdEndpoints(layout.clientUrls(), tlsOf(SoakSecurity.STORE))));
+        ClusterSpec spec =
+                ClusterSpec.named(MEMBERS, options.directory())
+                        .program(options.launcher().toString())
+                        .advertising(peerPort -> Ports.free(1))
+                        .flags(FLAGS)
+                        .flags(this::flagsOf)
+                        .flags(options.flags());
+        local = new ProcessCluster(spec, tlsOf(SoakSecurity.STORE));
+        observed(local.endpoints());
         for (String member : MEMBERS) {
-            logs.add(new LogPipe(options.directory().resolve(member).resolve("log")));
-            int port = URI.create(layout.advertisedPeerUrl(member)).getPort();
-            proxies.put(member, new DelayProxy(port, port - ports, 0, this::callerOf));
+            NodeProcess node = local.node(member).with(Map.of("PD_NODE_HEAP", HEAP_MIB + "MiB"));
+            if (member.equals(Faults.SURVIVOR)) {
+                node.with(PROBES);
+            } else {
+                node.withoutJvmVariables();
+            }
+            logs.add(new LogPipe(spec.log(member)));
+            int port = URI.create(spec.peerUrl(member)).getPort();
+            proxies.put(
+                    member, new DelayProxy(port, spec.clientPort(member) + 1, 0, this::callerOf));
         }
     }
 
-    private NodeProcess member(String name, ClusterLayout layout) {
-        Path home = options.directory().resolve(name);
+    private List<String> flagsOf(String name) {
         String storage = options.storageOf(name);
-        List<String> command = new ArrayList<>(List.of(options.launcher().toString()));
-        command.addAll(layout.flags(name, home.resolve("data")));
-        command.addAll(LocalCluster.flags(security.files(name)));
-        command.addAll(FLAGS);
-        command.addAll(
-                List.of(
-                        "--config=" + security.config(),
-                        "--advertise-peer-urls=" + layout.advertisedPeerUrl(name),
-                        "--storage=" + storage,
-                        "--storage-options=" + STORAGE_OPTIONS.get(storage),
-                        "--enable-local-tso=" + options.localTso(),
-                        "--zone=" + datacenter(name)));
-        command.addAll(options.flags());
-        NodeProcess node =
-                new NodeProcess(name, home.resolve("log"), command)
-                        .with(Map.of("PD_NODE_HEAP", HEAP_MIB + "MiB"));
-        return name.equals(Faults.SURVIVOR) ? node.with(PROBES) : node.withoutJvmVariables();
+        List<String> flags = new ArrayList<>(ProcessCluster.flags(security.files(name)));
+        flags.add("--config=" + security.config());
+        flags.add("--storage=" + storage);
+        flags.add("--storage-options=" + STORAGE_OPTIONS.get(storage));
+        flags.add("--enable-local-tso=" + options.localTso());
+        flags.add("--zone=" + datacenter(name));
+        return flags;
     }
 
     private String callerOf(Socket accepted) {
@@ -172,7 +168,7 @@ final class SoakCluster implements AutoCloseable {
         }
     }
 
-    LocalCluster local() {
+    ProcessCluster local() {
         return local;
     }
 

@@ -18,9 +18,10 @@ import org.pdtoolkit.tests.bench.FailoverBench;
 import org.pdtoolkit.tests.bench.FailoverBench.Plan;
 import org.pdtoolkit.tests.process.HostFaultWeaver;
 import org.pdtoolkit.tests.process.HostFaults;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 
 /** Repeatedly kills the leader while the members' wall clocks jump by up to an hour. */
 class WrongClocksTest {
@@ -49,16 +50,13 @@ class WrongClocksTest {
 
     private void run(int kills, int transfers) throws IOException {
         List<String> woven = HostFaultWeaver.flags();
-        try (LocalCluster cluster =
-                new LocalCluster(
-                        List.of("file", "file", "file"),
-                        directory,
-                        List.of(),
-                        name -> {
-                            List<String> flags = new ArrayList<>(woven);
-                            flags.add("-D" + HostFaults.CLOCK_FILE + "=" + controlFile(name));
-                            return flags;
-                        })) {
+        ClusterSpec spec = ClusterSpec.of(3, directory);
+        spec.jvmFlags(name -> {
+            List<String> flags = new ArrayList<>(woven);
+            flags.add("-D" + HostFaults.CLOCK_FILE + "=" + controlFile(name));
+            return flags;
+        });
+        try (ProcessCluster cluster = new ProcessCluster(spec)) {
             cluster.start();
             FailoverBench.Result result =
                     FailoverBench.run(
@@ -88,7 +86,7 @@ class WrongClocksTest {
      * the others. Random offsets alone may miss every leader, because the test does not choose who
      * is elected.
      */
-    private void setClocks(LocalCluster cluster, int killed) {
+    private void setClocks(ProcessCluster cluster, int killed) {
         for (NodeProcess node : cluster.nodes()) {
             setOffset(node, killed == 0 ? -OFF_MILLIS_MAX : randomOffset());
         }
@@ -114,7 +112,7 @@ class WrongClocksTest {
         }
     }
 
-    private static boolean hasLogged(LocalCluster cluster, String text) {
+    private static boolean hasLogged(ProcessCluster cluster, String text) {
         return cluster.nodes().stream().anyMatch(node -> node.output().contains(text));
     }
 }

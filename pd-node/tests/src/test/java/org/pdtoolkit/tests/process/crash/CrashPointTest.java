@@ -24,10 +24,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.check.TsoHistory;
 import org.pdtoolkit.tests.process.KvWriter;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.process.TsoClient;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.wire.etcdserverpb.ClusterGrpc;
 import org.pdtoolkit.wire.etcdserverpb.CompactionRequest;
 import org.pdtoolkit.wire.etcdserverpb.KVGrpc;
@@ -85,18 +86,15 @@ class CrashPointTest {
     /** Checks that no acknowledged write is lost and no timestamp is allocated twice. */
     private void crashAtEach(List<CrashPoint> points) throws IOException {
         List<String> woven = CrashWeaver.flags();
-        try (LocalCluster cluster =
-                new LocalCluster(
-                        List.of("file", "file", "file"),
-                        directory,
-                        FLAGS,
-                        name -> {
-                            List<String> flags = new ArrayList<>(woven);
-                            flags.add("-D" + Crash.CONTROL_FILE + "=" + controlFile(name));
-                            return flags;
-                        })) {
+        ClusterSpec spec = ClusterSpec.of(3, directory).flags(FLAGS);
+        spec.jvmFlags(name -> {
+            List<String> flags = new ArrayList<>(woven);
+            flags.add("-D" + Crash.CONTROL_FILE + "=" + controlFile(name));
+            return flags;
+        });
+        try (ProcessCluster cluster = new ProcessCluster(spec)) {
             cluster.start();
-            cluster.awaitLeader(Await.LIMIT);
+            cluster.awaitLeader();
             KvWriter writer = new KvWriter(cluster.endpoints()).start();
             TsoClient client = new TsoClient(cluster.endpoints(), 0).start();
             try {
@@ -107,7 +105,7 @@ class CrashPointTest {
                 writer.close();
                 client.close();
             }
-            cluster.awaitLeader(Await.LIMIT);
+            cluster.awaitLeader();
             assertEquals(List.of(), writer.lost());
             assertEquals(List.of(), TsoHistory.violations(List.of(client.history())));
             // Wait for the last crashed member to finish restarting; until then it would not handle
@@ -118,7 +116,7 @@ class CrashPointTest {
     }
 
     /** Repeats {@code work} against the members in turn, until {@code victim} has crashed. */
-    private static void until(NodeProcess victim, LocalCluster cluster, Consumer<Channel> work) {
+    private static void until(NodeProcess victim, ProcessCluster cluster, Consumer<Channel> work) {
         long deadline = System.nanoTime() + Await.LIMIT.toNanos();
         for (int turn = 0; victim.isAlive() && System.nanoTime() < deadline; turn++) {
             String url = cluster.clientUrls().get(turn % cluster.clientUrls().size());
@@ -171,9 +169,10 @@ class CrashPointTest {
         return directory.resolve(member + ".crash");
     }
 
-    private void crash(LocalCluster cluster, KvWriter writer, TsoClient client, CrashPoint point) {
+    private void crash(
+            ProcessCluster cluster, KvWriter writer, TsoClient client, CrashPoint point) {
         awaitProgress(cluster, writer, client);
-        String leader = cluster.awaitLeader(Await.LIMIT);
+        String leader = cluster.awaitLeader();
         List<NodeProcess> others = new ArrayList<>(cluster.nodes());
         others.removeIf(node -> node.name().equals(leader));
         NodeProcess first = cluster.node(leader);
@@ -232,7 +231,7 @@ class CrashPointTest {
     }
 
     /** Waits until all members are up and both clients make progress. */
-    private static void awaitProgress(LocalCluster cluster, KvWriter writer, TsoClient client) {
+    private static void awaitProgress(ProcessCluster cluster, KvWriter writer, TsoClient client) {
         cluster.awaitAll(Await.LIMIT);
         int writes = writer.acknowledged() + 20;
         int timestamps = client.answered() + 20;
@@ -241,7 +240,7 @@ class CrashPointTest {
                 () -> writer.acknowledged() >= writes && client.answered() >= timestamps);
     }
 
-    private static void transfer(LocalCluster cluster, NodeProcess from, NodeProcess to) {
+    private static void transfer(ProcessCluster cluster, NodeProcess from, NodeProcess to) {
         String url = cluster.clientUrl(from.name());
         try {
             HttpURLConnection call =

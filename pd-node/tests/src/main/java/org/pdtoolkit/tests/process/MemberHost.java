@@ -6,8 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import org.pdtoolkit.server.MemberHostMain;
 import org.pdtoolkit.tests.support.Await;
@@ -19,6 +21,14 @@ import org.pdtoolkit.tests.support.Await;
  * <p>Not thread-safe.
  */
 final class MemberHost implements AutoCloseable {
+    /** The hosts of this JVM that no cluster is using. */
+    static final Deque<MemberHost> IDLE = new ConcurrentLinkedDeque<>();
+
+    static {
+        // Waiting for the hosts adds their CPU time to that of this JVM.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> IDLE.forEach(MemberHost::close)));
+    }
+
     private final Path log;
     private final Process process;
 

@@ -27,7 +27,7 @@ import org.pdtoolkit.wire.pdpb.TsoRequest;
  * The expected state of a cluster written by an earlier release, as recorded in {@code
  * *-cluster.json} and {@code *-expected.json}.
  */
-final class ReleasedCluster {
+final class ReleasedState {
     private static final String V1 = "/pd/api/v1/";
 
     private final Object expected;
@@ -38,7 +38,7 @@ final class ReleasedCluster {
      *
      * @param sibling any file in the release's directory
      */
-    ReleasedCluster(Path sibling, String backend) throws IOException {
+    ReleasedState(Path sibling, String backend) throws IOException {
         expected = json(sibling.resolveSibling(backend + "-cluster.json"));
         keys = json(sibling.resolveSibling(backend + "-expected.json"));
     }
@@ -68,7 +68,7 @@ final class ReleasedCluster {
      * including the regions.
      */
     void assertServed(Path data, String backend) {
-        try (SingleNode node = new SingleNode(data, backend)) {
+        try (EmbeddedCluster node = EmbeddedCluster.single(data, "--storage=" + backend)) {
             assertRecords(node);
             List<Object> regions = new ArrayList<>();
             for (Object region : list(node.get(V1 + "regions"), "regions")) {
@@ -84,7 +84,7 @@ final class ReleasedCluster {
     }
 
     /** Checks all replicated state, which is everything except the regions. */
-    void assertRecords(SingleNode node) {
+    void assertRecords(EmbeddedCluster node) {
         Map<String, Object> served = new HashMap<>();
         served.put("cluster", at(node.get(V1 + "cluster"), "id"));
         served.put("stores", stores(node));
@@ -125,13 +125,13 @@ final class ReleasedCluster {
         AuthUserListRequest users = AuthUserListRequest.getDefaultInstance();
         assertEquals(
                 List.of("bob"),
-                node.call(channel -> AuthGrpc.newBlockingStub(channel).userList(users))
+                node.rpc(channel -> AuthGrpc.newBlockingStub(channel).userList(users))
                         .getUsersList());
         String audit = JsonTree.encode(node.get(V1 + "audit")).toUtf8();
         assertTrue(audit.contains("leader-schedule-limit"), audit);
     }
 
-    private static List<Object> stores(SingleNode node) {
+    private static List<Object> stores(EmbeddedCluster node) {
         List<Object> stores = new ArrayList<>();
         for (Object store : list(node.get(V1 + "stores"), "stores")) {
             assertNotEquals(
@@ -147,15 +147,15 @@ final class ReleasedCluster {
      * Checks that new ids exceed the last reserved id by more than {@code ids}, and that new
      * timestamps exceed the stored upper bound by {@code seconds}.
      */
-    void assertAllocatesAbove(SingleNode node, long ids, long seconds) {
+    void assertAllocatesAbove(EmbeddedCluster node, long ids, long seconds) {
         RequestHeader header =
                 RequestHeader.newBuilder().setClusterId((Long) at(expected, "cluster")).build();
         AllocIDRequest request = AllocIDRequest.newBuilder().setHeader(header).build();
-        long id = node.call(channel -> PDGrpc.newBlockingStub(channel).allocID(request)).getId();
+        long id = node.rpc(channel -> PDGrpc.newBlockingStub(channel).allocID(request)).getId();
         assertTrue(id > stored("alloc_id") + ids, "id " + id);
         TsoRequest tso = TsoRequest.newBuilder().setHeader(header).setCount(1).build();
         long millis =
-                node.call(channel ->
+                node.rpc(channel ->
                                 ClientCalls.blockingServerStreamingCall(
                                                 channel,
                                                 PDGrpc.getTsoMethod(),

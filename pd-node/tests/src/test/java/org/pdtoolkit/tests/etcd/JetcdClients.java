@@ -12,7 +12,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,59 +20,40 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.pdtoolkit.net.support.Certificates;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 
-/** Three members that serve only etcd's API, and jetcd clients for them. */
-final class JetcdCluster implements AutoCloseable {
+/** Creates jetcd clients for a {@link ProcessCluster}, and waits for their calls. */
+final class JetcdClients implements AutoCloseable {
     /**
      * Whether members and clients use TLS. With TLS, both present certificates from one CA, and a
      * client that has not logged in acts as {@code node}, the user named in its certificate.
      */
     enum Transport {
         PLAIN,
-        TLS
+        TLS;
+
+        ProcessCluster cluster(ClusterSpec spec, Certificates certificates) throws Exception {
+            return this == PLAIN
+                    ? new ProcessCluster(spec)
+                    : new ProcessCluster(
+                            spec.flags("--client-cert-auth"),
+                            Optional.of(certificates.files(spec.directory(), true)));
+        }
     }
 
-    private final LocalCluster processes;
+    private final ProcessCluster processes;
     private final Optional<SslContext> tls;
     private final Client client;
 
-    JetcdCluster(Transport transport, Path directory, String... flags) throws Exception {
-        Optional<Certificates> certificates =
-                transport == Transport.TLS ? Optional.of(Certificates.issue()) : Optional.empty();
-        tls = certificates.isPresent() ? Optional.of(tls(certificates.get())) : Optional.empty();
-        processes = processes(certificates, directory, flags);
+    JetcdClients(ProcessCluster processes, Certificates certificates) throws Exception {
+        this.processes = processes;
+        boolean secure = processes.clientUrl("pd1").startsWith("https:");
+        tls = secure ? Optional.of(tls(certificates)) : Optional.empty();
         client = client(processes.clientUrls());
-    }
-
-    /** Starts the members and waits until all of them serve. */
-    void start() {
-        processes.start();
-        for (NodeProcess node : processes.nodes()) {
-            Await.until(
-                    "member " + node.name() + " ready",
-                    () -> node.output().contains("ready to serve client requests"));
-        }
-    }
-
-    private static LocalCluster processes(
-            Optional<Certificates> certificates, Path directory, String... flags) throws Exception {
-        List<String> all = new ArrayList<>(Elections.slowWith("--etcd-only"));
-        all.addAll(List.of(flags));
-        if (certificates.isPresent()) {
-            all.add("--client-cert-auth");
-        }
-        return new LocalCluster(
-                List.of("file", "h2", "file"),
-                directory,
-                all,
-                name -> List.of(),
-                certificates.isPresent()
-                        ? Optional.of(certificates.get().files(directory, true))
-                        : Optional.empty());
     }
 
     private static SslContext tls(Certificates certificates) throws Exception {
@@ -83,11 +63,7 @@ final class JetcdCluster implements AutoCloseable {
                 .build();
     }
 
-    LocalCluster processes() {
-        return processes;
-    }
-
-    /** Returns a round-robin client of all members, which is closed with the cluster. */
+    /** Returns a round-robin client of all members, which is closed with this object. */
     Client client() {
         return client;
     }
@@ -187,6 +163,5 @@ final class JetcdCluster implements AutoCloseable {
     @Override
     public void close() {
         client.close();
-        processes.close();
     }
 }

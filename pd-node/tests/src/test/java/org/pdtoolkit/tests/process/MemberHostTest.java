@@ -12,17 +12,18 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
-import org.pdtoolkit.tests.support.Ports;
 import org.pdtoolkit.tests.support.TestHttp;
 
 @Tag("slow")
-class HostedClusterTest {
+class MemberHostTest {
     private final Deque<MemberHost> idle = new ArrayDeque<>();
     private final TestHttp http = TestHttp.plain();
 
@@ -37,12 +38,12 @@ class HostedClusterTest {
 
     @Test
     void aMemberInheritsNothingFromThePreviousOne() throws IOException {
-        try (HostedCluster cluster = cluster("first", Elections.SLOW)) {
+        try (ProcessCluster cluster = cluster("first", Elections.SLOW)) {
             String api = startMember(cluster);
             assertEquals(200, post(api + "config", "{\"leader-schedule-limit\": 7}"));
             assertEquals(200, post(api + "admin/log", "\"error\""));
         }
-        try (HostedCluster cluster = cluster("second", Elections.SLOW)) {
+        try (ProcessCluster cluster = cluster("second", Elections.SLOW)) {
             String api = startMember(cluster);
             assertTrue(idle.isEmpty(), "the host is used again");
             String settings = http.get(api + "config/schedule").body();
@@ -50,14 +51,14 @@ class HostedClusterTest {
         }
 
         assertEquals(1, idle.size());
-        String log = Files.readString(directory.resolve("second.log"));
+        String log = Files.readString(directory.resolve("second/log"));
         assertTrue(log.contains("starts: name=second"), log);
         assertFalse(log.contains("starts: name=first"), log);
     }
 
     @Test
     void aFailedStartNamesTheLogWithItsCause() throws IOException {
-        try (HostedCluster cluster = cluster("pd1", List.of("--no-such-flag"))) {
+        try (ProcessCluster cluster = cluster("pd1", List.of("--no-such-flag"))) {
             String message = assertThrows(UncheckedIOException.class, cluster::start).getMessage();
 
             String log = Files.readString(Path.of(message.split("; see ", 2)[1]));
@@ -66,13 +67,13 @@ class HostedClusterTest {
         assertTrue(idle.isEmpty(), "a failed host is not used again");
     }
 
-    private HostedCluster cluster(String member, List<String> flags) {
-        return new HostedCluster(
-                idle, new ClusterLayout(List.of(member), "http", Ports.free(2)), directory, flags);
+    private ProcessCluster cluster(String member, List<String> flags) {
+        ClusterSpec spec = ClusterSpec.named(List.of(member), directory).hosted().flags(flags);
+        return new ProcessCluster(spec, Optional.empty(), idle);
     }
 
     /** Returns the URL of the member's API, once it leads. */
-    private String startMember(HostedCluster cluster) {
+    private String startMember(ProcessCluster cluster) {
         cluster.start();
         String api = cluster.clientUrls().get(0) + "/pd/api/v1/";
         Await.value(

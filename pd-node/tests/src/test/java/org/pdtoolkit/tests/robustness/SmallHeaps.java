@@ -11,16 +11,15 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.pdtoolkit.net.support.RawHttp;
-import org.pdtoolkit.tests.process.LocalCluster;
 import org.pdtoolkit.tests.process.NodeProcess;
+import org.pdtoolkit.tests.process.ProcessCluster;
 import org.pdtoolkit.tests.support.Await;
+import org.pdtoolkit.tests.support.ClusterSpec;
 import org.pdtoolkit.tests.support.Elections;
 import org.pdtoolkit.wire.metapb.Peer;
 import org.pdtoolkit.wire.metapb.Region;
@@ -29,11 +28,10 @@ import org.pdtoolkit.wire.metapb.Store;
 import org.pdtoolkit.wire.metapb.StoreLabel;
 import org.pdtoolkit.wire.pdpb.BootstrapRequest;
 import org.pdtoolkit.wire.pdpb.PDGrpc;
-import org.pdtoolkit.wire.pdpb.RequestHeader;
 
-/** A bootstrapped cluster whose members have a heap of 256 MiB and exit when it is full. */
-final class SmallCluster implements AutoCloseable {
-    static final List<String> JVM_FLAGS =
+/** The options and the checks of nodes that have a heap of 256 MiB and exit when it is full. */
+final class SmallHeaps {
+    private static final List<String> JVM_FLAGS =
             List.of(
                     "-Xmx256m",
                     "-XX:+ExitOnOutOfMemoryError",
@@ -56,31 +54,25 @@ final class SmallCluster implements AutoCloseable {
     /** Prevents an election when a busy machine pauses a member for a few seconds. */
     static final String[] SLOW_ELECTIONS = Elections.SLOW.toArray(String[]::new);
 
-    private final LocalCluster members;
-    private final RequestHeader header;
+    private SmallHeaps() {}
 
-    SmallCluster(int size, Path directory, String... moreFlags) {
-        List<String> flags = new ArrayList<>(FLAGS);
-        flags.addAll(List.of(moreFlags));
-        members =
-                new LocalCluster(
-                        Collections.nCopies(size, "file"), directory, flags, name -> JVM_FLAGS);
+    /** Starts and bootstraps a cluster. Its proxies get the same heap. */
+    static ProcessCluster start(int size, Path directory, String... flags) {
+        ClusterSpec spec = ClusterSpec.of(size, directory).flags(FLAGS).flags(flags);
+        ProcessCluster cluster = new ProcessCluster(spec.jvmFlags(name -> JVM_FLAGS));
         try {
-            members.start();
-            awaitAll();
-            String leader = leaderUrl();
-            header =
-                    RequestHeader.newBuilder()
-                            .setClusterId(members.endpoints().clusterId())
-                            .build();
-            bootstrap(leader);
+            cluster.start();
+            awaitAll(cluster);
+            bootstrap(cluster);
+            return cluster;
         } catch (RuntimeException | AssertionError e) {
-            members.close();
+            cluster.close();
             throw e;
         }
     }
 
-    private void bootstrap(String leader) {
+    private static void bootstrap(ProcessCluster cluster) {
+        ManagedChannel leader = cluster.channel(cluster.leaderUrl());
         Region first =
                 Region.newBuilder()
                         .setId(10)
@@ -89,12 +81,11 @@ final class SmallCluster implements AutoCloseable {
                         .build();
         BootstrapRequest request =
                 BootstrapRequest.newBuilder()
-                        .setHeader(header)
+                        .setHeader(cluster.header())
                         .setStore(store(1))
                         .setRegion(first)
                         .build();
-        assertFalse(
-                PDGrpc.newBlockingStub(channel(leader)).bootstrap(request).getHeader().hasError());
+        assertFalse(PDGrpc.newBlockingStub(leader).bootstrap(request).getHeader().hasError());
     }
 
     /** Returns a store whose address cannot be dialled. */
@@ -108,38 +99,14 @@ final class SmallCluster implements AutoCloseable {
     }
 
     /** Waits until every member responds; fails at once if one has exited. */
-    void awaitAll() {
+    static void awaitAll(ProcessCluster members) {
         Await.until(
                 "response of every member",
                 () -> {
-                    members.nodes().forEach(SmallCluster::assertAlive);
+                    members.nodes().forEach(SmallHeaps::assertAlive);
                     return members.clientUrls().stream()
                             .allMatch(url -> members.endpoints().members(url).isPresent());
                 });
-    }
-
-    LocalCluster members() {
-        return members;
-    }
-
-    RequestHeader header() {
-        return header;
-    }
-
-    String leaderUrl() {
-        return members.clientUrl(members.awaitLeader(Await.LIMIT));
-    }
-
-    String followerUrl() {
-        String leader = leaderUrl();
-        return members.clientUrls().stream()
-                .filter(url -> !url.equals(leader))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    ManagedChannel channel(String url) {
-        return members.endpoints().channel(url);
     }
 
     static InetSocketAddress address(String url) {
@@ -183,10 +150,5 @@ final class SmallCluster implements AutoCloseable {
     /** Returns the beginning of each stack trace in the log. */
     static List<String> stackTraces(NodeProcess node) {
         return STACK_TRACE.matcher(node.output()).results().map(MatchResult::group).toList();
-    }
-
-    @Override
-    public void close() {
-        members.close();
     }
 }
