@@ -69,6 +69,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-test-support</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- A configuration check looks up the default storage backend. -->
     <dependency>
       <groupId>org.pdtoolkit</groupId>

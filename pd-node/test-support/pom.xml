@@ -13,7 +13,7 @@
 
   <artifactId>pd-test-support</artifactId>
   <name>pd-test-support</name>
-  <description>Waiting, ports and election timing for tests and benchmarks, and the CPU time of each test class.</description>
+  <description>Waiting, ports, cluster layouts and man pages for tests and benchmarks, and the CPU time of each test class.</description>
 
   <dependencies>
     <!-- Surefire adds the launcher to the class path of every test. -->

@@ -1,66 +1,134 @@
 package org.pdtoolkit.ctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.pdtoolkit.tests.support.ManPage.bold;
+import static org.pdtoolkit.tests.support.ManPage.escape;
+import static org.pdtoolkit.tests.support.ManPage.italic;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.pdtoolkit.ctl.client.ExitCode;
+import org.pdtoolkit.ctl.command.CommandTree;
+import org.pdtoolkit.ctl.command.HelpPage;
+import org.pdtoolkit.ctl.command.doctor.CheckDescriptions;
+import org.pdtoolkit.tests.support.ManPage;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Checks that the man pages in the repository match the generated ones. */
+/** Checks the generated parts of pdctl(1), and the page of each command for the cluster. */
 class ManPagesTest {
     private static final Path MAN = Path.of("..", "man");
 
-    @Test
-    void thePagesInTheRepositoryAreUpToDate() throws IOException {
-        Map<String, String> made = ManPages.all();
-        if (Boolean.getBoolean("testdata.rewrite")) {
-            Files.createDirectories(MAN);
-            ManPages.main(new String[] {MAN.toString()});
-        }
+    /** The short commands about pdctl itself, which pdctl(1) describes. */
+    private static final Set<String> BUILT_IN =
+            Set.of(
+                    "completion connect exit help output schema source timing version watch"
+                            .split(" "));
 
-        Map<String, String> present = new TreeMap<>();
-        try (Stream<Path> files = Files.list(MAN)) {
-            for (Path file : files.filter(f -> isOurs(f.getFileName().toString())).toList()) {
-                present.put(file.getFileName().toString(), Files.readString(file));
-            }
-        }
-        String how = "scripts/test ManPagesTest -Dtestdata.rewrite=true";
-        assertEquals(made.keySet(), present.keySet(), how);
-        for (String name : made.keySet()) {
-            assertEquals(made.get(name), present.get(name), name + "; to rewrite: " + how);
-        }
-    }
+    private final CommandSpec root = CommandTree.all();
 
     @Test
-    void everyLineOfTheTemplateIsInThePage() throws IOException {
-        String page = ManPages.all().get("pdctl.1").replace("\\-", "-").replace("\\e", "\\");
-        for (String line : ManPages.template().split("\n")) {
-            String text = line.replaceFirst("^(== |\\* |@description$|@rest$)", "");
-            assertTrue(page.contains(text), line);
+    void theOverviewIsCurrent() throws IOException {
+        ManPage page = new ManPage().lines(".SH COMMANDS");
+        for (CommandSpec noun : nouns(false)) {
+            String tag = bold(noun.name()) + " (" + escape("pdctl-" + noun.name()) + "(1))";
+            page.item(tag, escape(noun.usageMessage().description()[0]));
+        }
+        page.lines(".SH BUILT\\-IN COMMANDS");
+        for (CommandSpec noun : nouns(true)) {
+            tree(noun).forEach(command -> describe(page, command, HelpPage.synopsis(command)));
+            examples(page, noun);
+        }
+        options(page.lines(".SH GLOBAL FLAGS"), HelpPage.globalFlags(root));
+        options(page.lines(".SH STARTUP FLAGS"), HelpPage.ownFlags(root));
+        page.lines(".SH EXIT STATUS");
+        for (ExitCode code : ExitCode.values()) {
+            String meaning = code.meaning() + "; " + code.word() + " in JSON";
+            page.item(bold("" + code.number()), escape(meaning));
+        }
+        ManPage.assertPartsCurrent(MAN.resolve("pdctl.1"), Map.of("commands", page));
+    }
+
+    @Test
+    void eachCommandHasACurrentPageAndNoOtherPageExists() throws IOException {
+        Set<String> names = new TreeSet<>();
+        for (CommandSpec noun : nouns(false)) {
+            String name = "pdctl-" + noun.name();
+            ManPage.assertCurrent(MAN.resolve(name + ".1"), page(name, noun).toString());
+            names.add(name + ".1");
+        }
+        String[] present = MAN.toFile().list((folder, name) -> name.matches("pdctl-[a-z_-]+\\.1"));
+        assertEquals(names, new TreeSet<>(List.of(present)));
+    }
+
+    private List<CommandSpec> nouns(boolean builtIn) {
+        return HelpPage.children(root).stream()
+                .filter(noun -> BUILT_IN.contains(noun.name()) == builtIn)
+                .toList();
+    }
+
+    /** Returns a command and its descendants, depth first. */
+    private static Stream<CommandSpec> tree(CommandSpec command) {
+        return Stream.concat(
+                Stream.of(command),
+                HelpPage.children(command).stream().flatMap(ManPagesTest::tree));
+    }
+
+    private static ManPage page(String name, CommandSpec noun) {
+        String sentence = noun.usageMessage().description()[0];
+        String summary =
+                Character.toLowerCase(sentence.charAt(0))
+                        + sentence.substring(1, sentence.length() - 1);
+        ManPage page = new ManPage();
+        page.lines(".\\\" Generated by ManPagesTest from the command tree of pdctl; do not edit.");
+        page.lines(".TH " + escape(name).toUpperCase(Locale.ROOT) + " 1 \"\" \"pd-toolkit\"");
+        page.lines(".nh", ".ad l", ".SH NAME", escape(name + " - " + summary), ".SH SYNOPSIS");
+        tree(noun)
+                .filter(HelpPage::isRunnable)
+                .forEach(command -> page.lines(escape(HelpPage.synopsis(command)), ".br"));
+        page.lines(".SH DESCRIPTION");
+        tree(noun).forEach(command -> describe(page, command, "pdctl " + HelpPage.path(command)));
+        if (noun.name().equals("doctor")) {
+            page.lines(".SH CHECKS");
+            page.lines(
+                    "Each finding names its check. A check with nothing to say may be left out.");
+            CheckDescriptions.all().forEach((check, text) -> page.item(bold(check), escape(text)));
+        }
+        examples(page.lines(".SH EXAMPLES"), noun);
+        return page.lines(
+                ".SH SEE ALSO",
+                bold("pdctl") + "(1) for the global flags, the exit codes and the shell");
+    }
+
+    private static void describe(ManPage page, CommandSpec command, String heading) {
+        page.lines(".SS " + escape(heading));
+        for (String paragraph : command.usageMessage().description()) {
+            page.lines(".PP", escape(paragraph));
+        }
+        for (PositionalParamSpec parameter : command.positionalParameters()) {
+            String text = String.join(" ", parameter.description());
+            page.item(italic(parameter.paramLabel()), escape(text));
+        }
+        options(page, HelpPage.ownFlags(command));
+    }
+
+    private static void options(ManPage page, List<OptionSpec> options) {
+        for (OptionSpec option : options) {
+            page.item(bold(HelpPage.names(option)), escape(String.join(" ", option.description())));
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "lost\n@description\n@rest\n",
-                "@description\n@rest\n@base32\nlost\n",
-                "@description\n@rest\nlost\n@rest\n",
-                "@description\n"
-            })
-    void theGeneratorFailsOnTextThatItDoesNotUse(String template) {
-        assertThrows(IllegalArgumentException.class, () -> ManPages.parts(template));
-    }
-
-    private static boolean isOurs(String name) {
-        return name.matches("pdctl(-[a-z_-]+)?\\.1");
+    private static void examples(ManPage page, CommandSpec noun) {
+        tree(noun)
+                .flatMap(command -> Stream.of(command.usageMessage().footer()))
+                .forEach(page::example);
     }
 }

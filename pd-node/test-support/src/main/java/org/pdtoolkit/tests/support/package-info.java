@@ -1,5 +1,5 @@
 /**
- * Waiting, ports and election timing for the tests of all modules; start with {@link
+ * Waiting, ports, cluster layouts and man pages for the tests of all modules; start with {@link
  * org.pdtoolkit.tests.support.Await}.
  */
 package org.pdtoolkit.tests.support;
