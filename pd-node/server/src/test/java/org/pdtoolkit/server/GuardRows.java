@@ -65,7 +65,8 @@ final class GuardRows {
     /** Returns the RPCs that pd1 has registered, each of which has metrics from the start. */
     static List<String> registeredRpcs(EmbeddedCluster cluster) {
         return Pattern.compile(
-                        "grpc_server_started_total\\{grpc_method=\"(\\w+)\",grpc_service=\"([\\w.]+)\"")
+                        "grpc_server_started_total"
+                                + "\\{grpc_method=\"(\\w+)\",grpc_service=\"([\\w.]+)\"")
                 .matcher(TestHttp.plain().get(cluster.clientUrl("pd1") + "/metrics").body())
                 .results()
                 .map(rpc -> rpc.group(2) + "/" + rpc.group(1))

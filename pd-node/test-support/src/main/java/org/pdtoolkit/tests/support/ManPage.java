@@ -81,8 +81,7 @@ public final class ManPage {
         }
         if (!Files.exists(file) || !Files.readString(file).equals(content)) {
             throw new AssertionError(
-                    file
-                            + " is out of date; run scripts/test ManPagesTest -Dtestdata.rewrite=true");
+                    file + " differs; run ManPagesTest with -Dtestdata.rewrite=true");
         }
     }
 }
