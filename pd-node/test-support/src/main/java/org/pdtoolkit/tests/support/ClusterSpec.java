@@ -12,6 +12,7 @@ import java.util.function.IntSupplier;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The names, loopback URLs, directories and flags of a {@link ClusterFixture}. A node's data is in
@@ -175,14 +176,17 @@ public final class ClusterSpec {
                 .collect(Collectors.joining(",", "--initial-cluster=", ""));
     }
 
-    /** Returns the command line of a member. */
+    /**
+     * Returns the command line of a member. Only an initial member that does not join has the
+     * initial cluster.
+     */
     public List<String> arguments(String name, String... more) {
         String listening = url(clientPort(name) + 1);
         List<String> all = new ArrayList<>(List.of("--peer-urls=" + listening));
         if (!peerUrl(name).equals(listening)) {
             all.add("--advertise-peer-urls=" + peerUrl(name));
         }
-        if (names.contains(name)) {
+        if (names.contains(name) && Stream.of(more).noneMatch(flag -> flag.startsWith("--join="))) {
             all.add(initialCluster());
         }
         flags.forEach(byName -> all.addAll(byName.apply(name)));
