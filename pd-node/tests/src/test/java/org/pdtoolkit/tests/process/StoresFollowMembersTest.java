@@ -203,7 +203,7 @@ class StoresFollowMembersTest {
         BlockingClientCall<TsoRequest, TsoResponse> ofTidb = timestamps(tidb);
         cluster.start("pd1", "--join=" + url(0));
         streamEnded.get(Await.SECONDS, TimeUnit.SECONDS);
-        assertTrue(poll().contains("the PD members have changed"));
+        assertTrue(poll().contains("the PD members or the leader's term have changed"));
         assertThrows(StatusException.class, ofStore::read);
         try (tidb) {
             assertNotNull(timestamp(ofTidb));
