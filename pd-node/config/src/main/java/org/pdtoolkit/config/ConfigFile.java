@@ -50,8 +50,8 @@ public final class ConfigFile {
     /**
      * The content of a file.
      *
-     * @param values the values by dotted key, in file order: Long, BigDecimal, Boolean, String,
-     *     List, Map or null
+     * @param values the values by dotted key, in file order: Long, BigDecimal, Double, Boolean,
+     *     String, List, Map or null
      */
     record Content(Map<String, Object> values, boolean yaml) {}
 
@@ -186,6 +186,20 @@ public final class ConfigFile {
         return parser.isExpectedNumberIntToken() && number.unscaledValue().bitLength() < Long.SIZE
                 ? (Object) number.longValue()
                 : number;
+    }
+
+    /** Returns a value with BigDecimal for each finite Double, which YAML's floats are. */
+    static Object exact(Object value) {
+        if (value instanceof Map<?, ?> fields) {
+            Map<Object, Object> copy = new LinkedHashMap<>(fields);
+            copy.replaceAll((name, inner) -> exact(inner));
+            return copy;
+        } else if (value instanceof Double number) {
+            return Double.isFinite(number) ? BigDecimal.valueOf(number) : number.toString();
+        }
+        return value instanceof List<?> items
+                ? items.stream().map(ConfigFile::exact).toList()
+                : value;
     }
 
     /** Returns a value as it would be written in a flag. */

@@ -248,7 +248,7 @@ final class ConfigSources {
                     .forEach((key, value) -> {
                         if (UnimplementedOptions.isClusterSetting(key)
                                 && !Restrictions.isMeantBy(key)) {
-                            clusterSettings.put(key, value);
+                            clusterSettings.put(key, ConfigFile.exact(value));
                         } else {
                             content.put(key, ConfigFile.text(value));
                         }

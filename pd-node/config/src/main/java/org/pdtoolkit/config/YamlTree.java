@@ -1,6 +1,7 @@
 package org.pdtoolkit.config;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -61,13 +62,22 @@ final class YamlTree extends YamlReader {
     protected Object scalar(ScalarEvent event) {
         String text = event.getValue();
         boolean untyped =
-                event.isPlain() && (event.getTag() == null || !event.getTag().endsWith(":str"));
+                event.isPlain()
+                        && (event.getTag() == null
+                                || event.getTag().matches(".*:(int|float|bool|null)"));
         if (!untyped || !text.matches("[\\w.+~-]*\\w\\.?|~|")) {
             return text;
         }
         try (JsonParser parser = factory.createParser("key: " + text)) {
             parser.nextToken();
-            return ((Map<?, ?>) PlainTree.read(parser, ConfigFile::scalar)).get("key");
+            return ((Map<?, ?>)
+                            PlainTree.read(
+                                    parser,
+                                    token ->
+                                            token.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+                                                    ? (Object) token.getDoubleValue()
+                                                    : ConfigFile.scalar(token)))
+                    .get("key");
         } catch (IOException e) {
             throw new Refusal(
                     event.getStartMark().getLine() + 1, e.getMessage(), "put it in quotes");

@@ -206,6 +206,13 @@ class ConfigFileTest {
         assertEquals(expected, ConfigFile.toml(text.replace(';', '\n')).toString());
     }
 
+    /** A member's name and token are stored, so each release must read the same text. */
+    @ParameterizedTest
+    @CsvSource({"12e34, 1.2E35", "123e456, Infinity", "0.0001, 1.0E-4", "!foo 007, 007"})
+    void aNameThatLooksLikeANumberKeepsItsText(String yaml, String name) throws IOException {
+        assertValue(read("e.yml", "name: " + yaml), "name", name);
+    }
+
     @Test
     void dottedKeysDoNotNestPastTheStack() throws IOException {
         aFileThatCannotBeReadWholeIsRefused("p.toml", "a.".repeat(100_000) + "a = 1", "nesting");

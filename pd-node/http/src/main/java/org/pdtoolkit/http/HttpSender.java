@@ -21,7 +21,10 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
+import org.apache.hc.client5.http.DnsResolver;
+import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
@@ -52,6 +55,10 @@ import org.pdtoolkit.kv.group.MemberUrl;
 public final class HttpSender implements AutoCloseable {
     private static final TimeValue IDLE_MAX = TimeValue.ofSeconds(30);
 
+    /** The attribute of a request that has passed the library's checks. */
+    private static final String ACCEPTED = "accepted";
+
+    private final DnsResolver names;
     private final Duration connectTimeout;
     private final Supplier<SSLSocketFactory> tls;
     private final Consumer<HttpClientBuilder> options;
@@ -59,7 +66,7 @@ public final class HttpSender implements AutoCloseable {
     /** The clients, by whether they send reads. */
     private final Map<Boolean, CloseableHttpClient> clients = new HashMap<>();
 
-    private boolean closed;
+    private volatile boolean closed;
 
     /** Creates a sender that follows no redirect. {@code tls} is called for each handshake. */
     public HttpSender(Duration connectTimeout, Supplier<SSLSocketFactory> tls) {
@@ -75,6 +82,15 @@ public final class HttpSender implements AutoCloseable {
             Duration connectTimeout,
             Supplier<SSLSocketFactory> tls,
             Consumer<HttpClientBuilder> options) {
+        this(connectTimeout, tls, options, SystemDefaultDnsResolver.INSTANCE);
+    }
+
+    HttpSender(
+            Duration connectTimeout,
+            Supplier<SSLSocketFactory> tls,
+            Consumer<HttpClientBuilder> options,
+            DnsResolver names) {
+        this.names = names;
         this.connectTimeout = connectTimeout;
         this.tls = tls;
         this.options = options;
@@ -98,7 +114,8 @@ public final class HttpSender implements AutoCloseable {
 
     /**
      * Sends a request without blocking. If the caller fails or cancels the future, the connection
-     * is closed.
+     * is closed. The future fails with {@link IllegalArgumentException} if HTTP forbids the
+     * request, as it does a TRACE with a body.
      *
      * @param readTimeout the limit for each read, or zero for none
      * @param handler reads the response, and may block
@@ -183,6 +200,11 @@ public final class HttpSender implements AutoCloseable {
         ClassicHttpResponse response;
         try {
             response = client(read).executeOpen(target, request, context);
+        } catch (ClientProtocolException | IllegalStateException e) {
+            if (context.getAttribute(ACCEPTED) == null && !closed) {
+                throw new IllegalArgumentException("invalid request: " + e.getMessage(), e);
+            }
+            throw e;
         } catch (NoHttpResponseException e) {
             if (!read) {
                 throw e;
@@ -219,12 +241,15 @@ public final class HttpSender implements AutoCloseable {
                         .setConnectionManager(
                                 PoolingHttpClientConnectionManagerBuilder.create()
                                         .setDefaultConnectionConfig(connections)
+                                        .setDnsResolver(names)
                                         .setTlsSocketStrategy(
                                                 (socket, host, port, attachment, context) ->
                                                         handshake(socket, host, port))
                                         .setMaxConnTotal(Integer.MAX_VALUE)
                                         .setMaxConnPerRoute(Integer.MAX_VALUE)
                                         .build())
+                        .addRequestInterceptorLast(
+                                (request, entity, context) -> context.setAttribute(ACCEPTED, true))
                         .evictExpiredConnections()
                         .disableAutomaticRetries()
                         .disableAuthCaching()

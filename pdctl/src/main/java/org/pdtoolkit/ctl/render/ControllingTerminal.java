@@ -10,14 +10,13 @@ import java.nio.charset.StandardCharsets;
 import org.apache.commons.io.IOUtils;
 import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
+import org.jline.terminal.impl.exec.ExecPty;
 import org.jline.terminal.impl.exec.ExecTerminalProvider;
 import org.pdtoolkit.ctl.client.ProcessExit;
 
 /** Uses the process's controlling terminal, even if the standard streams are redirected. */
 public final class ControllingTerminal {
     private static final File DEVICE = new File("/dev/tty");
-
-    private static Terminal measured;
 
     private ControllingTerminal() {}
 
@@ -39,10 +38,8 @@ public final class ControllingTerminal {
 
     /** Gives the console the terminal's size, unless that is unknown. */
     static void measure(Console console) throws IOException {
-        if (measured == null) {
-            measured = open();
-        }
-        Size size = measured.getSize();
+        // A Terminal would restore the mode at exit, which stops a job in the background.
+        Size size = new ExecPty(new ExecTerminalProvider(), null, DEVICE.getPath()) {}.getSize();
         if (size.getRows() > 0) {
             console.resize(size.getColumns(), size.getRows());
         }

@@ -10,8 +10,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.io.HttpClientResponseHandler;
+import org.pdtoolkit.http.HttpResult;
 import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberUrl;
@@ -116,6 +118,33 @@ public final class MemberConnections implements AutoCloseable {
                             }
                         });
         return result;
+    }
+
+    /**
+     * Like {@link #send}, for a whole response. The timeout applies until its head has arrived,
+     * also to writing the request, and then to each read.
+     */
+    public CompletableFuture<HttpResult> sendWithin(
+            Destination destination, ClassicHttpRequest request, Duration timeout) {
+        CompletableFuture<Void> head = new CompletableFuture<>();
+        CompletableFuture<HttpResult> exchange =
+                send(
+                        destination,
+                        request,
+                        timeout,
+                        response -> {
+                            head.complete(null);
+                            return HttpResult.read(response);
+                        });
+        CompletableFuture<?> unused =
+                exchange.whenComplete((result, failure) -> head.complete(null));
+        CompletableFuture<?> unusedAlarm =
+                head.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .exceptionally(late -> {
+                            exchange.completeExceptionally(late);
+                            return null;
+                        });
+        return exchange;
     }
 
     /** Records that a call, which the caller repeats by itself, has failed. */

@@ -1,6 +1,7 @@
 package org.pdtoolkit.net.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,15 +12,22 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.io.entity.EntityTemplate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +132,38 @@ class MemberDialerTest {
                         HttpResult::read)
                 .join()
                 .status();
+    }
+
+    /** A socket's timeout covers only reads. */
+    @Test
+    void aRequestThatCannotBeWrittenTimesOutAndEnds() {
+        InetSocketAddress address = Ports.address();
+        serve(address, CLUSTER, WANTED, true);
+        Member member = wanted(address);
+        assertEquals(204, http(member));
+        AtomicBoolean writing = new AtomicBoolean();
+        ClassicHttpRequest request = HttpSender.request("POST", "/");
+        request.setEntity(
+                new EntityTemplate(
+                        1,
+                        null,
+                        null,
+                        out -> {
+                            writing.set(true);
+                            while (!Thread.currentThread().isInterrupted()) {
+                                LockSupport.park();
+                            }
+                            writing.set(false);
+                            throw new InterruptedIOException();
+                        }));
+
+        CompletableFuture<?> response =
+                connections.sendWithin(dialer.destination(member), request, Duration.ofSeconds(1));
+
+        assertInstanceOf(
+                TimeoutException.class,
+                assertThrows(CompletionException.class, response::join).getCause());
+        Await.until("the end of the write", () -> !writing.get());
     }
 
     @ParameterizedTest

@@ -54,9 +54,9 @@ public final class MemberClient implements AutoCloseable {
         return members.anyOtherVoter(all, self);
     }
 
-    /** See {@link MemberConnections#send}. */
+    /** See {@link MemberConnections#sendWithin}. */
     CompletableFuture<HttpResult> send(Destination member, ClassicHttpRequest request) {
-        return requests.send(member, request, REQUEST_TIMEOUT, HttpResult::read);
+        return requests.sendWithin(member, request, REQUEST_TIMEOUT);
     }
 
     @Override

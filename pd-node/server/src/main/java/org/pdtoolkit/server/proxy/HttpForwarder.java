@@ -123,6 +123,11 @@ final class HttpForwarder {
                 reply.completeExceptionally(cause);
                 return;
             }
+            if (cause instanceof IllegalArgumentException) {
+                // The request is at fault, so the member must stay available to other clients.
+                reply.complete(ProxyReplies.badRequest());
+                return;
+            }
             LOG.warn("cannot reach member {}: {}", endpoint, CauseChain.describe(cause));
             endpoints.markFailed(endpoint);
             if (repeatable || HttpSender.wasNotSent(cause)) {

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pdtoolkit.net.port.ClientPort;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -199,6 +201,19 @@ class ProxyNodeTest {
 
     private RawHttp.Response post(String target, String body) throws IOException {
         return RawHttp.request(address(), "POST", target, Map.of(), body);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OPTIONS, x, Accept", "TRACE, x, Accept", "TRACE, '', Cookie"})
+    void aRequestThatHttpForbidsCountsAgainstNoMember(String method, String body, String header)
+            throws IOException {
+        start(false);
+        for (int i = 0; i <= members.size(); i++) {
+            assertEquals(
+                    400,
+                    RawHttp.request(address(), method, "/", Map.of(header, "a"), body).status());
+        }
+        assertEquals(203, get("/").status());
     }
 
     @Test

@@ -70,7 +70,8 @@ final class TokenUrlRegistry implements Registry {
 
     TokenUrlRegistry(URI url, Optional<URI> proxy, Timeouts timeouts) {
         this.timeouts = timeouts;
-        this.url = url.toString().replaceAll("/+$", "");
+        // The protocol has no login, and the library rejects a URL with one.
+        this.url = url.toString().replaceAll("/+$", "").replaceFirst("^(\\w+://)[^/@]*@", "$1");
         client =
                 new HttpSender(
                         CONNECT_TIMEOUT,

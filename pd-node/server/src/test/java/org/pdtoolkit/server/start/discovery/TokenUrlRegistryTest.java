@@ -57,7 +57,7 @@ class TokenUrlRegistryTest {
                 });
         server.start();
         return new TokenUrlRegistry(
-                URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/t"),
+                URI.create("http://user:secret@127.0.0.1:" + server.getAddress().getPort() + "/t"),
                 Optional.empty(),
                 new TokenUrlRegistry.Timeouts(patience, patience));
     }
