@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "check-records",
+        hidden = true,
         description =
                 "Lists the records that pd-node would not load, as JSON."
                         + " Reads one KEY=VALUE per line from standard input, both"

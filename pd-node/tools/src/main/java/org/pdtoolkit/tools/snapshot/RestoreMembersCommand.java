@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "restore-members",
+        hidden = true,
         description = {
             "Builds the data directories of all members, DIR/0, DIR/1 and so on, for the"
                     + " script from 'pdctl migrate plan'. Reads the path of a snapshot from each"

@@ -85,6 +85,14 @@ class SnapshotToolTest {
         return CLUSTER.replaceAll(".*" + name + "=([^,]*).*", "$1");
     }
 
+    @Test
+    void theHelpOmitsTheCommandsThatOnlyPdctlRuns() {
+        String help = new String(Tool.snapshot("--help").data(), StandardCharsets.UTF_8);
+
+        assertTrue(help.contains("convert"), help);
+        assertFalse(help.contains("check-records") || help.contains("restore-members"), help);
+    }
+
     private Tool.Result restore(String name, Object... more) {
         Object[] words = {
             "restore",

@@ -33,6 +33,9 @@ class ManPagesTest {
         ManPage synopsis = new ManPage();
         ManPage commands = new ManPage();
         for (CommandLine command : root.getSubcommands().values()) {
+            if (command.getCommandSpec().usageMessage().hidden()) {
+                continue;
+            }
             synopsis(synopsis, command.getCommandSpec());
             describe(commands, command.getCommandSpec());
         }
