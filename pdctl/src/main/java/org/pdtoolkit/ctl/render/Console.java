@@ -86,10 +86,17 @@ public final class Console {
         return tty;
     }
 
-    /** Records a new terminal size. */
+    /** Records a new terminal size. A dimension of 0 is unknown, and keeps its last value. */
     public void resize(int columns, int rows) {
         if (!redirected) {
-            tty = new Tty(tty.in(), tty.out(), tty.err(), columns, rows, tty.unicode());
+            tty =
+                    new Tty(
+                            tty.in(),
+                            tty.out(),
+                            tty.err(),
+                            columns > 0 ? columns : tty.columns(),
+                            rows > 0 ? rows : tty.rows(),
+                            tty.unicode());
         }
     }
 

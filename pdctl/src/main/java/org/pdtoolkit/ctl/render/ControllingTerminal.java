@@ -40,9 +40,7 @@ public final class ControllingTerminal {
     static void measure(Console console) throws IOException {
         // A Terminal would restore the mode at exit, which stops a job in the background.
         Size size = new ExecPty(new ExecTerminalProvider(), null, DEVICE.getPath()) {}.getSize();
-        if (size.getRows() > 0) {
-            console.resize(size.getColumns(), size.getRows());
-        }
+        console.resize(size.getColumns(), size.getRows());
     }
 
     /**

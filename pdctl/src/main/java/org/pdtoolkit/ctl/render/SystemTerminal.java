@@ -1,11 +1,15 @@
 package org.pdtoolkit.ctl.render;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jline.nativ.JLineNativeLoader;
+import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
@@ -37,5 +41,36 @@ public final class SystemTerminal {
             Files.deleteIfExists(Path.of(JLineNativeLoader.getNativeLibraryPath() + ".lck"));
         }
         return terminal;
+    }
+
+    /**
+     * Returns a view of the terminal that has the console's size if it reports none itself, as a
+     * serial console does. JLine would fit the prompt into 0 columns. Setting the size instead
+     * would change it for other programs too.
+     */
+    public static Terminal withSize(Terminal terminal, Console console) {
+        if (terminal.getType().startsWith(Terminal.TYPE_DUMB)) {
+            return terminal;
+        }
+        InvocationHandler handler =
+                (proxy, method, arguments) -> {
+                    try {
+                        Object result = method.invoke(terminal, arguments);
+                        return result instanceof Size size
+                                ? filled(size, console.screen())
+                                : result;
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                };
+        return (Terminal)
+                Proxy.newProxyInstance(
+                        Terminal.class.getClassLoader(), new Class<?>[] {Terminal.class}, handler);
+    }
+
+    private static Size filled(Size size, Screen screen) {
+        return Size.of(
+                size.getColumns() > 0 ? size.getColumns() : screen.width(),
+                size.getRows() > 0 ? size.getRows() : screen.rows() + 1);
     }
 }

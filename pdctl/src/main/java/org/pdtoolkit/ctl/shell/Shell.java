@@ -32,8 +32,6 @@ import org.pdtoolkit.ctl.render.SystemTerminal;
  * line or cancels the command, but does not exit.
  */
 public final class Shell {
-    private static final int HISTORY_LINES_MAX = 10_000;
-
     private static final Duration NAMES_TIMEOUT = Duration.ofMillis(500);
 
     private final Session session;
@@ -51,7 +49,7 @@ public final class Shell {
         LineReaderBuilder builder =
                 LineReaderBuilder.builder()
                         .appName("pdctl")
-                        .terminal(terminal)
+                        .terminal(SystemTerminal.withSize(terminal, session.console()))
                         .parser(new ShellParser())
                         .completer(
                                 new ShellCompleter(
@@ -61,21 +59,21 @@ public final class Shell {
                         .highlighter(
                                 new ShellHighlighter(
                                         session.console().paint().on(), session.aliases()))
-                        .variable(LineReader.HISTORY_SIZE, HISTORY_LINES_MAX)
-                        .variable(LineReader.HISTORY_FILE_SIZE, HISTORY_LINES_MAX)
+                        .variable(LineReader.HISTORY_SIZE, HistoryFile.LINES_MAX)
                         .variable(LineReader.SECONDARY_PROMPT_PATTERN, "> ")
                         // Disable history expansion, because TiKV keys may contain '!'.
                         .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                         .option(LineReader.Option.CASE_INSENSITIVE, true)
                         .option(LineReader.Option.HISTORY_IGNORE_SPACE, true);
         if (history != null) {
-            builder.variable(LineReader.HISTORY_FILE, history);
+            builder.history(new HistoryFile(history));
         }
         // Complete like bash: list the candidates, insert only their common prefix, and do not
         // correct typos.
         builder.option(LineReader.Option.AUTO_MENU, false)
                 .option(LineReader.Option.COMPLETE_MATCHER_TYPO, false);
         this.reader = builder.build();
+        Suspension.bind(reader);
         cluster.onLateRefresh(this::showNewPrompt);
     }
 
@@ -171,7 +169,7 @@ public final class Shell {
         }
         try {
             reading = true;
-            return reader.readLine(prompt(cluster.current()));
+            return Suspension.readLine(reader, prompt(cluster.current()));
         } finally {
             reading = false;
             try {
@@ -249,7 +247,7 @@ public final class Shell {
     private String ask(String question) {
         reader.setVariable(LineReader.DISABLE_HISTORY, true);
         try {
-            return reader.readLine(question).strip();
+            return Suspension.readLine(reader, question).strip();
         } catch (UserInterruptException | EndOfFileException e) {
             return "";
         } finally {

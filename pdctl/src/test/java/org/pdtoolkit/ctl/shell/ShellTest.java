@@ -544,6 +544,17 @@ class ShellTest {
     }
 
     @Test
+    void aDamagedHistoryStillRecallsItsLines() throws Exception {
+        Files.writeString(
+                HistoryFile.prepare(console()),
+                "1:tso 1\n2:kv get " + (char) 0xe8,
+                StandardCharsets.ISO_8859_1);
+
+        assertEquals(ExitCode.OK, type(PdServer.unusedUrl(), "\u0010\n" + CTRL_D));
+        assertTrue(out().startsWith("system:"), out());
+    }
+
+    @Test
     void aHistoryThatIsALinkIsNotFollowed() throws IOException {
         Path victim = Files.writeString(home.resolve("victim"), "keep");
         Files.createDirectory(home.resolve("pdctl"));

@@ -67,6 +67,7 @@ class TerminalTest {
         List<String> words = new ArrayList<>(List.of("env", "HOME=" + home));
         words.addAll(List.of("TERM=" + term, "PAGER=cat"));
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        words.add("--enable-native-access=ALL-UNNAMED");
         words.addAll(List.of("-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + home, "-cp"));
         words.add(System.getProperty("java.class.path"));
         words.addAll(List.of("org.pdtoolkit.ctl.Main", "-u", pd.url()));
@@ -134,6 +135,37 @@ class TerminalTest {
         assertEquals(
                 List.of(),
                 List.of(home.toFile().list((folder, name) -> name.contains("jlinenative"))));
+    }
+
+    @Test
+    void aTerminalWithoutASizeShowsThePromptAndTheLine() throws Exception {
+        List<String> words = new ArrayList<>(List.of("respawn-pane", "-k", "sh", "-c"));
+        words.addAll(List.of("stty rows 0 cols 0; echo sizeless; exec \"$@\"", "sh"));
+        words.addAll(pdctl("xterm-256color"));
+        tmux(words.toArray(new String[0]));
+        await("sizeless\n127.0.0.1");
+
+        type("store delete 4");
+        await("(pd2)> store delete 4");
+    }
+
+    @Test
+    void ctrlZSuspendsTheShellAndKeepsTheLine() throws Exception {
+        String script =
+                "set -m; before=$(stty -g); echo started; \"$@\"; [ \"$before\" = \"$(stty -g)\" ]"
+                        + " && echo suspended cleanly; read -r line; echo resumed; fg >/dev/null";
+        List<String> words =
+                new ArrayList<>(List.of("respawn-pane", "-k", "sh", "-c", script, "sh"));
+        words.addAll(pdctl("xterm-256color"));
+        tmux(words.toArray(new String[0]));
+        await("started\n127.0.0.1");
+
+        type("tso 26", "C-z");
+        await("suspended cleanly");
+        type("Enter");
+        await("resumed\n127.0.0.1");
+        type("2144", "Enter");
+        await("00:00:00.001");
     }
 
     @Test
