@@ -3,8 +3,10 @@ package org.pdtoolkit.ctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.pdtoolkit.ctl.command.Completion;
 
 /** Tests {@code tso allocators} and its transfer subcommand. */
 class AllocatorTest {
@@ -32,6 +34,26 @@ class AllocatorTest {
         System.arraycopy(new String[] {"-u", pd.url(), "tso", "allocators"}, 0, all, 0, 4);
         System.arraycopy(words, 0, all, 4, words.length);
         return Cli.run(all);
+    }
+
+    @Test
+    void completionOffersTheDatacentres() {
+        pd.on(MEMBERS, 200, served("pd1"));
+        List<String> typed = List.of("tso", "allocators", "transfer");
+
+        assertEquals(
+                List.of("dc-1"),
+                Completion.of(
+                                typed,
+                                "",
+                                source ->
+                                        Cli.run("-u", pd.url(), "__names", source.word())
+                                                .out()
+                                                .lines()
+                                                .toList())
+                        .stream()
+                        .map(Completion.Suggestion::text)
+                        .toList());
     }
 
     @Test

@@ -53,6 +53,7 @@ class CompletionAcceptedTest {
                     case KEYS -> "7480";
                     case TABLES -> "shop.orders";
                     case VERSIONS -> "8.5.0";
+                    case DATACENTRES -> "dc-1";
                     case TIMESTAMP -> "435994838032056321";
                     case NOW -> "1700000000";
                     case RULE_GROUPS, KEYSPACES, CONTEXTS, LABEL_VALUES, DATABASES -> "name";

@@ -84,10 +84,17 @@ class HelpTest {
         assertEquals(page, Cli.run("help").out());
         assertTrue(page.contains("\n  doctor   Checks the cluster"), page);
         String all = Cli.run("help", "all").out();
+        String inScript = Cli.script("help\n").out();
+        String allInScript = Cli.script("help all\n").out();
+        assertTrue(inScript.lines().count() <= ROWS, inScript);
         for (CommandSpec noun : HelpPage.children(CommandTree.all())) {
             String name = noun.name();
-            assertTrue(page.matches("(?s).*[ ,]" + name + "[ ,\n].*"), name + "\n" + page);
-            assertTrue(all.contains("  " + name + "  "), name + "\n" + all);
+            boolean oneShot = !List.of("connect", "output", "timing", "exit").contains(name);
+            String listed = "(?s).*[ ,]" + name + (oneShot ? "[ ,\n].*" : "[,\n].*");
+            assertEquals(oneShot, page.matches(listed), name + "\n" + page);
+            assertEquals(oneShot, all.contains("  " + name + "  "), name + "\n" + all);
+            assertTrue(inScript.matches(listed), name + "\n" + inScript);
+            assertTrue(allInScript.contains("  " + name + "  "), name + "\n" + allInScript);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.Locale;
 public enum CompletionSource implements Iterable<String> {
     MEMBERS,
     LEARNERS,
+    DATACENTRES,
     STORES,
     SCHEDULERS,
     SETTINGS,

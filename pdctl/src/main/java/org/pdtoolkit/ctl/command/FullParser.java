@@ -80,7 +80,10 @@ final class FullParser {
             return call ->
                     call.session()
                             .console()
-                            .data(HelpPage.of(path.isEmpty() ? CommandTree.all() : spec));
+                            .data(
+                                    HelpPage.of(
+                                            path.isEmpty() ? CommandTree.all() : spec,
+                                            call.session()));
         }
         if (path.isEmpty()) {
             return flags.containsKey(CommandTree.VERSION) ? VersionCommand::show : null;

@@ -24,7 +24,7 @@ final class HelpCommand {
         CommandSpec spec = CommandTree.all();
         List<String> words = call.arguments();
         if (words.size() == 1 && HelpTopics.has(words.get(0))) {
-            call.session().console().data(HelpTopics.page(spec, words.get(0)));
+            call.session().console().data(HelpTopics.page(spec, words.get(0), call.session()));
             return;
         }
         for (String word : words) {
@@ -34,6 +34,6 @@ final class HelpCommand {
             }
             spec = children.get(word).getCommandSpec();
         }
-        call.session().console().data(HelpPage.of(spec));
+        call.session().console().data(HelpPage.of(spec, call.session()));
     }
 }

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command;
 import java.util.ArrayList;
 import java.util.List;
 import org.pdtoolkit.ctl.cli.Action;
+import org.pdtoolkit.ctl.cli.Session;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -105,9 +106,9 @@ public final class HelpPage {
         TIGHT
     }
 
-    static String of(CommandSpec spec) {
+    static String of(CommandSpec spec, Session session) {
         if (path(spec).isEmpty()) {
-            return HelpTopics.rootPage(spec);
+            return HelpTopics.rootPage(spec, session);
         }
         String page = "";
         for (Density setting : Density.values()) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.pdtoolkit.ctl.cli.Session;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -32,6 +33,9 @@ final class HelpTopics {
                     "doctor", "top", "member", "store", "region", "table", "hot", "config",
                     "events", "explain");
 
+    /** The commands that have no effect outside the shell and scripts. */
+    private static final List<String> SESSION_ONLY = List.of("connect", "output", "timing", "exit");
+
     private static final String SHELL = "shell";
 
     private static final String SHELL_PAGE =
@@ -49,7 +53,7 @@ final class HelpTopics {
               source FILE             run the commands in a file
 
               Tab completes, Up and Ctrl-R search the history, and Ctrl-L clears the screen.
-              Ctrl-C cancels a command, and Ctrl-D or exit ends the shell.
+              Ctrl-C cancels a command, Ctrl-Z suspends the shell, Ctrl-D or exit ends it.
 
             Quotes and backslashes work as in sh, and nothing is expanded. Quote a | or >
             that belongs to an argument. A line that starts with a space is not saved.
@@ -125,15 +129,21 @@ final class HelpTopics {
         return names;
     }
 
+    private static List<String> offered(List<String> commands, Session session) {
+        return commands.stream()
+                .filter(name -> session.used() || !SESSION_ONLY.contains(name))
+                .toList();
+    }
+
     /** Returns the top-level help page. */
-    static String rootPage(CommandSpec root) {
+    static String rootPage(CommandSpec root, Session session) {
         StringBuilder text = new StringBuilder(PAGE);
         HelpPage.section(text, "Everyday commands", summaries(root, EVERYDAY));
         HelpPage.wrap(
                 text.append('\n'),
                 "Others: ",
                 GROUPS.values().stream()
-                        .flatMap(List::stream)
+                        .flatMap(group -> offered(group, session).stream())
                         .filter(name -> !EVERYDAY.contains(name))
                         .sorted()
                         .collect(Collectors.joining(", ")));
@@ -145,7 +155,7 @@ final class HelpTopics {
     }
 
     /** Returns the help page of a topic. */
-    static String page(CommandSpec root, String topic) {
+    static String page(CommandSpec root, String topic, Session session) {
         if (topic.equals(SHELL)) {
             return SHELL_PAGE;
         }
@@ -159,7 +169,7 @@ final class HelpTopics {
         } else {
             GROUPS.forEach((name, words) -> {
                 if (topic.equals(ALL) || topic.equals(name)) {
-                    HelpPage.section(text, title(name), summaries(root, words));
+                    HelpPage.section(text, title(name), summaries(root, offered(words, session)));
                 }
             });
         }

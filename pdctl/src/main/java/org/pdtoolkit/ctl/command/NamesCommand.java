@@ -77,6 +77,12 @@ public final class NamesCommand {
             case TIMESTAMP -> List.of(Long.toString(client.now().toEpochMilli() << LOGICAL_BITS));
             case NOW -> List.of(Long.toString(client.now().getEpochSecond()));
             case MEMBERS -> Members.read(client).names();
+            case DATACENTRES ->
+                    Members.read(client).members().stream()
+                            .map(Members.Member::dcLocation)
+                            .filter(name -> !name.isEmpty())
+                            .distinct()
+                            .toList();
             case LEARNERS -> MemberCommand.learnerNames(client);
             case DATABASES, TABLES ->
                     sqlNames(
