@@ -58,10 +58,15 @@ class EventsTest {
             assertEquals(0, cli.exit(), cli.err());
             String[] lines = cli.out().split("\n");
             assertEquals(4, lines.length, cli.out());
-            assertEquals("time,event,kind,region,store,member", lines[0]);
-            assertTrue(lines[1].endsWith("Z,pd2 is now the PD leader,leader,,,pd2"), cli.out());
-            assertTrue(lines[2].endsWith("Z,store 4 is Disconnected,store,,4,"), cli.out());
-            assertTrue(lines[3].endsWith("Z,region 5: merge {x} started,operator,5,,"), cli.out());
+            assertEquals(
+                    "time,event,kind,region,store,member,regions,stores,count,ranges,details",
+                    lines[0]);
+            assertTrue(
+                    lines[1].endsWith("Z,pd2 is now the PD leader,leader,,,pd2,,,,,"), cli.out());
+            assertTrue(lines[2].endsWith("Z,store 4 is Disconnected,store,,4,,,,,,"), cli.out());
+            assertTrue(
+                    lines[3].endsWith("Z,region 5: merge {x} started,operator,5,,,,,,,"),
+                    cli.out());
         }
     }
 
@@ -81,7 +86,7 @@ class EventsTest {
             Cli cli = Cli.run("-u", pd.url(), "events", "-o", "csv");
 
             assertEquals(0, cli.exit(), cli.err());
-            String says = "Z,region 5: merge {x} finished after 356ms,operator,5,,\n";
+            String says = "Z,region 5: merge {x} finished after 356ms,operator,5,,,,,,,\n";
             assertTrue(cli.out().endsWith(says), cli.out());
         }
     }
@@ -128,7 +133,7 @@ class EventsTest {
             pd.awaitRequest(API + "stores");
 
             String text = out.toString(StandardCharsets.UTF_8);
-            assertTrue(text.endsWith("Z\tpd1 is the PD leader\tleader\t\t\tpd1\n"), text);
+            assertTrue(text.endsWith("Z\tpd1 is the PD leader\tleader\t\t\tpd1\t\t\t\t\t\n"), text);
         }
     }
 

@@ -62,11 +62,11 @@ class FormatsTest {
     void csvNamesTheFieldsAndQuotesWhatItMust() {
         assertEquals(
                 """
-                id,start_key,end_key,epoch.version,peers,cpu
-                18446744073709551615,,74E5,2,"[{""id"":3,""store_id"":1}]",
-                6,74E5,,3,,1.50
+                id,start_key,end_key,epoch.version,peers
+                18446744073709551615,,74E5,2,"[{""id"":3,""store_id"":1}]"
+                6,74E5,,3,
                 """,
-                shown("-o", "csv"));
+                shown("-o", "csv", "--columns", "id,start_key,end_key,epoch.version,peers"));
     }
 
     @Test
@@ -95,9 +95,13 @@ class FormatsTest {
                     [.regions[].epoch.version] | add / 2  %        % 2.5
                     [.regions[].epoch.version] | add      %        % 5
                     .regions[1].cpu                         %        % 1.50
-                    .regions | map(.id)                   % jsonl  % 18446744073709551615~6
-                    .regions[] | select(.id == 6) | [{a: 1}, {a: 2}] % csv % a~1~2
-                    [.regions[].end_key]                    % table  % 74E5~
+                    .regions | map(.id)                   % jsonl  % [18446744073709551615,6]
+                    .regions[] | [.epoch.version, .end_key] % tsv % 1\\t2~2\\t74E5~3\\t
+                    .regions[0] | [.epoch.version, .end_key] % tsv % 1\\t2~2\\t74E5
+                    .regions[0].epoch                     % table  % VERSION~2
+                    .regions[] | select(.id == 6) | [{a: 1}] % tsv % 1~{"a":1}
+                    .regions[] | [{a: 1}]                 % tsv    % 1~{"a":1}~{"a":1}
+                    .regions[].end_key                      % table  % 74E5~
                     .regions[] | select(.peers | length == 0) | .id %  % 6
                     .regions[] | select(any(.peers[]; .store_id == (1,7))) .epoch.version % raw % 2
                     .nosuch                                 %        % null
@@ -138,11 +142,11 @@ class FormatsTest {
 
         assertEquals(
                 "name,a,b,c,d,e,f,g\n'=1+1,'@SUM(1),-3,-3,'-x,'\t=1,\"'\"\"=1\",a=b\n",
-                Cli.run("-u", pd.url(), "health", "-o", "csv").out());
+                Cli.run("-u", pd.url(), "health", "--jq", ".[]", "-o", "csv").out());
         assertEquals(
                 "name\ta\tb\tc\td\te\tf\tg\n"
                         + "'=1+1\t'@SUM(1)\t-3\t-3\t'-x\t'\\t=1\t'\"=1\ta=b\n",
-                Cli.run("-u", pd.url(), "health", "-o", "tsv").out());
+                Cli.run("-u", pd.url(), "health", "--jq", ".[]", "-o", "tsv").out());
     }
 
     @ParameterizedTest
@@ -169,9 +173,9 @@ class FormatsTest {
 
         assertEquals(
                 "name\n\"a\\u001b[31m\\u009b\\u202eb\r\nc\"\n",
-                Cli.run("-u", pd.url(), "health", "-o", "csv").out());
+                Cli.run("-u", pd.url(), "health", "--jq", ".[]", "-o", "csv").out());
         assertEquals(
                 "name\na\\u001b[31m\\u009b\\u202eb\\r\\nc\n",
-                Cli.run("-u", pd.url(), "health", "-o", "tsv").out());
+                Cli.run("-u", pd.url(), "health", "--jq", ".[]", "-o", "tsv").out());
     }
 }

@@ -331,7 +331,8 @@ class HotMapTest {
         assertTrue(svg.getDocumentElement().getTextContent().contains("</text><script>"));
         List<String> csv = lines(HOUR + " -o csv");
         assertEquals(6, csv.size());
-        assertTrue(csv.get(0).endsWith(",2025-03-01T03:59:00Z"), csv.get(0));
+        assertEquals("start_key,end_key,label,regions,bytes_per_second,times", csv.get(0));
+        assertTrue(csv.get(1).endsWith(",2025-03-01T03:59:00Z\""), csv.get(1));
         assertTrue(csv.get(3).contains(",'=1+1,"), csv.get(3));
     }
 

@@ -1,6 +1,7 @@
 package org.pdtoolkit.ctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -43,10 +44,9 @@ class ListShapeTest {
                     + "|config placement-rules( rule-bundle)? load"
                     + "|config show( all| schedule| replication"
                     + "| cluster-version| replication-mode| server| service-middleware)?|exit"
-                    + "|explain leader|gc-state hold|help|key|keyspace (show|range) (id|name)"
-                    + "|label isolation|member leader show|min-resolved-ts|output|schema|source"
+                    + "|explain leader|help|label isolation|min-resolved-ts|output|schema|source"
                     + "|resource-manager config controller show|scheduler (config|describe)"
-                    + "|timing|tso( at)?|version";
+                    + "|timing";
 
     static Stream<String> lists() {
         return CommandTree.byPath().keySet().stream()
@@ -71,17 +71,18 @@ class ListShapeTest {
     @MethodSource("lists")
     void theShapeFollowsFromTheCommand(String path) {
         Columns list = ListColumns.of(path).orElseThrow();
-        List<String> names = list.all().stream().map(name -> name.replace(".*", ".x")).toList();
+        List<String> names =
+                list.all().stream()
+                        .filter(name -> !list.all().contains(name + ".*"))
+                        .map(name -> name.replace(".*", ".x"))
+                        .toList();
         List<String> selected = new ArrayList<>(names);
         Collections.reverse(selected);
-        Columns columns = new Columns(list.source(), list.all(), selected);
+        Columns columns = list.select(selected);
         for (int count : new int[] {0, 1, 3}) {
             // A row has all of its fields, or only those that identify it and make it a row.
             for (int known : new int[] {names.size(), 2}) {
-                List<String> present =
-                        names.subList(0, known).stream()
-                                .filter(name -> !names.contains(name + ".x"))
-                                .toList();
+                List<String> present = names.subList(0, known);
                 View view = result(list.source(), present, count);
                 List<List<String>> lines = new ArrayList<>(List.of(selected));
                 for (int row = 0; row < count; row++) {
@@ -193,6 +194,15 @@ class ListShapeTest {
                     Cli.run((line + " -u " + pd.url() + " -o csv --columns " + header).split(" "));
 
             assertEquals(header + "\n" + (row == null ? "" : row + "\n"), cli.out(), cli.err());
+            List<String> lines =
+                    Cli.run((line + " -u " + pd.url() + " -o csv").split(" "))
+                            .out()
+                            .lines()
+                            .toList();
+            assertEquals(
+                    String.join(",", ListColumns.of(path).orElseThrow().selected()),
+                    lines.getFirst());
+            assertEquals(row == null ? 1 : 2, lines.size());
         }
     }
 
@@ -201,7 +211,9 @@ class ListShapeTest {
             delimiter = '|',
             textBlock =
                     """
-                    store --columns id                 | expected store.id, store.address,
+                    store --columns version            | expected store.id, store.address,
+                    hot read --columns region,store_id | their columns do not mix
+                    kv get a --count-only --columns key | needs a list
                     store --columns store.id,          | has no column ''
                     store --columns store.id -o json   | does not apply to the format json
                     store --columns store.id --jq .    | cannot be combined with --jq
@@ -215,21 +227,81 @@ class ListShapeTest {
         assertTrue(cli.err().contains(message), cli.err());
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "-o csv --no-headers, true",
-        "-o tsv --no-headers, true",
-        "-o csv, false",
-        "-o csv --no-headers --columns key, false",
-        "-o csv --no-headers --jq .[].key, false"
-    })
-    void columnsWithoutNamesGetANote(String flags, boolean noted) {
-        try (PdServer pd = PdServer.start().on("GET /pd/api/v1/labels", 200, "[]")) {
-            Cli cli = Cli.run(("label -u " + pd.url() + " " + flags).split(" "));
+    private static String run(PdServer pd, String line) {
+        Cli cli = Cli.run((line + " -u " + pd.url()).split(" "));
+        assertEquals(0, cli.exit(), cli.err());
+        assertFalse(cli.err().contains("--columns"), cli.err());
+        return cli.out();
+    }
 
-            assertEquals(0, cli.exit(), cli.err());
-            assertEquals(noted, cli.err().contains("--columns"), cli.err());
+    @Test
+    void aLabelMovesNoColumnAndCanBeSelected() {
+        String columns = " --columns id,state,store.labels.zone,labels";
+        String stores =
+                """
+                {"stores":[{"store":{"id":2,"version":"8.5.0","state_name":"Up"},STATUS},
+                {"store":{"id":1,"labels":[{"key":"host","value":"h"},
+                    {"key":"zone","value":"z1"}],
+                "version":"8.5.0","state_name":"Down"},STATUS}]}
+                """
+                        .replace("STATUS", "\"status\":{\"leader_count\":0,\"region_count\":0}");
+        try (PdServer pd = PdServer.start().on("GET /pd/api/v1/stores", 200, stores)) {
+            assertEquals(
+                    List.of("8.5.0", "8.5.0"),
+                    run(pd, "store -o tsv --no-headers")
+                            .lines()
+                            .map(line -> line.split("\t", -1)[4])
+                            .toList());
+            assertEquals(
+                    "2\tUp\t\t\n1\tDown\tz1\thost=h,zone=z1\n",
+                    run(pd, "store -o tsv --no-headers" + columns));
         }
+    }
+
+    @Test
+    void aMemberGetsItsOwnRowOfTheSortedTable() {
+        String members =
+                """
+                {"members":[{"name":"b","member_id":11},{"member_id":12},
+                {"name":"a","member_id":10}],
+                "leader":{"name":"a"},"etcd_leader":{"name":"a"}}
+                """;
+        try (PdServer pd = PdServer.start().on("GET /pd/api/v1/members", 200, members)) {
+            assertEquals(
+                    "member_id,role,id_hex\n11,follower,b\n12,follower,c\n10,leader,a\n",
+                    run(pd, "member -o csv --columns member_id,role,id_hex"));
+        }
+    }
+
+    @Test
+    void aTableWithOtherRowsCanBeSelectedFrom() {
+        String hot =
+                """
+                {"as_peer":{"1":{"statistics":[{"region_id":7,"flow_bytes":1},
+                {"region_id":8,"flow_bytes":2}]}}}
+                """;
+        try (PdServer pd = PdServer.start().on("GET /pd/api/v1/hotspot/regions/write", 200, hot)) {
+            assertEquals(
+                    "region,bytes_s\n8,2\n7,1\n",
+                    run(pd, "hot write -o csv --columns region,bytes_s"));
+        }
+    }
+
+    @Test
+    void aResultThatIsNoListHasARowForEachField() {
+        try (PdServer pd =
+                PdServer.start()
+                        .on(
+                                "GET /pd/api/v1/config/schedule",
+                                200,
+                                "{\"a\":1,\"b\":{\"c\":null}}")) {
+            assertEquals("name,value\na,1\nb.c,\n", run(pd, "config show schedule -o csv"));
+        }
+    }
+
+    @Test
+    void helpHasNoHeaderLine() {
+        assertEquals(Cli.run("store", "--help"), Cli.run("store", "--help", "-o", "csv"));
     }
 
     @Test

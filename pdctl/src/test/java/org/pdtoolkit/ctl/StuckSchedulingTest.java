@@ -185,17 +185,17 @@ class StuckSchedulingTest {
     }
 
     @Test
-    void csvAppendsTheSizesInBytes() {
+    void csvHasTheSizesInBytes() {
         List<String> lines = run("store -o csv").out().lines().toList();
 
         assertTrue(
                 lines.get(0)
-                        .endsWith(
-                                ",status.region_count,status.capacity_bytes,"
+                        .contains(
+                                ",status.used_size,status.capacity_bytes,"
                                         + "status.available_bytes,status.used_size_bytes"),
                 lines.get(0));
         assertTrue(
-                lines.get(1).endsWith(",1GiB,1.5KiB,2MiB,8,1073741824,1536,2097152"), lines.get(1));
+                lines.get(1).contains(",1GiB,1.5KiB,2MiB,1073741824,1536,2097152,"), lines.get(1));
     }
 
     @Test

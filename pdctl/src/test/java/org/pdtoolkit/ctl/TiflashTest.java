@@ -149,7 +149,9 @@ class TiflashTest {
         assertTrue(all.err().contains("runs for both TiKV and TiFlash"), all.err());
         Cli tikv = run(restart + "--label engine=tikv -o csv");
         assertEquals(4, tikv.out().lines().count(), tikv.out() + tikv.err());
-        assertTrue(tikv.out().startsWith("step,store_id,address,result,reason\n"), tikv.out());
+        assertTrue(
+                tikv.out().startsWith("step,store_id,address,result,engine,seconds,reason\n"),
+                tikv.out());
         assertFalse(tikv.err().contains("TiFlash"), tikv.err());
     }
 

@@ -170,7 +170,9 @@ class TimelineTest {
                 List.of("\"split\"", "\"operator\"", "\"merge\""),
                 lines("events --region 8 --jq .kind" + HOUR));
         List<String> csv = lines("events -o csv" + HOUR);
-        assertEquals("time,event,kind,region,store,member,regions,stores,count", csv.get(0));
+        assertEquals(
+                "time,event,kind,region,store,member,regions,stores,count,ranges,details",
+                csv.get(0));
         assertEquals(10, csv.size());
     }
 

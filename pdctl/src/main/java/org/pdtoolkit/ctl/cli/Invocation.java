@@ -30,6 +30,7 @@ public final class Invocation {
     private final Settings settings;
     private final ParsedCommand line;
     private final Output output;
+    private final Columns columns;
     private PdClient client;
     private Tidb tidb;
     private TableNames names;
@@ -42,6 +43,7 @@ public final class Invocation {
         // The command must produce its records, and not the layout of its own table.
         this.settings = columns == null ? settings : settings.as(Format.TSV);
         this.line = line;
+        this.columns = columns;
         this.output =
                 new Output(
                         session.console(),
@@ -149,6 +151,11 @@ public final class Invocation {
                         && settings.format() == Format.TABLE);
     }
 
+    /** Returns whether {@code --columns} names a column that only the command's table has. */
+    public boolean selectsTableColumn() {
+        return columns != null && columns.needsTable();
+    }
+
     public boolean isDryRun() {
         return flag(GlobalOptions.DRY_RUN);
     }
@@ -201,12 +208,7 @@ public final class Invocation {
 
     private void showDryRun(List<Request> writes) {
         ChangePreview preview = preview(writes, this::predicted);
-        View view = new DryRunView(writes, preview);
-        if (flag(GlobalOptions.COLUMNS)) {
-            new Output(session.console(), null, null, true, null).show(view);
-        } else {
-            show(view);
-        }
+        output.showWhole(new DryRunView(writes, preview));
         preview.unchecked().forEach(what -> note("not checked: " + what));
     }
 

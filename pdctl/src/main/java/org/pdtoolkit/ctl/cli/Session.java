@@ -47,6 +47,7 @@ public final class Session {
     private Map<String, String> aliases = Map.of();
     private boolean interactive;
     private String location = "";
+    private String failedSwitch;
     private boolean ended;
     private boolean used;
     private boolean timing;
@@ -137,6 +138,19 @@ public final class Session {
         return location.isEmpty() || !settings.switches().contains(GlobalOptions.DRY_RUN)
                 ? new ArrayList<>()
                 : assumedWrites.computeIfAbsent(connection.endpoints(), key -> new ArrayList<>());
+    }
+
+    /**
+     * Returns the location of the script's line that failed to change the cluster, or {@code null}
+     * if the script is on the cluster that it has asked for.
+     */
+    public String failedSwitch() {
+        return failedSwitch;
+    }
+
+    /** Records the outcome of a change of cluster. In the shell, the prompt shows it instead. */
+    public void switched(boolean succeeded) {
+        failedSwitch = succeeded || interactive ? null : location;
     }
 
     /** Ends the session after the current command. */

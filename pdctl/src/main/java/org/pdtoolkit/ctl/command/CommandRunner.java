@@ -14,7 +14,6 @@ import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.Reconnector;
 import org.pdtoolkit.ctl.model.UnregisteredStores;
-import org.pdtoolkit.ctl.render.Columns;
 import org.pdtoolkit.ctl.render.Console;
 
 /** Parses and runs a command line, and turns every failure into a message and an exit code. */
@@ -131,9 +130,26 @@ public final class CommandRunner implements Session.Runner {
     }
 
     @Override
-    public void execute(Session session, String[] words) {
+    public void execute(Session session, String[] typed) {
+        String[] words = Aliases.expanded(typed, session.aliases());
         try {
-            ParsedCommand line = parse(Aliases.expanded(words, session.aliases()));
+            ParsedCommand line = parseAndRun(session, words);
+            String path = String.join(" ", line.path());
+            if (!line.has(GlobalOptions.HELP)
+                    && (path.equals("connect") || path.equals("context use"))) {
+                session.switched(true);
+            }
+        } catch (CtlException e) {
+            if (SessionCommands.changesCluster(words)) {
+                session.switched(false);
+            }
+            throw e;
+        }
+    }
+
+    private static ParsedCommand parseAndRun(Session session, String[] words) {
+        try {
+            ParsedCommand line = parse(words);
             for (String name : new String[] {"--file", "--interact", "--continue-on-error"}) {
                 if (line.has(name)) {
                     throw CtlException.usage(
@@ -146,11 +162,13 @@ public final class CommandRunner implements Session.Runner {
                         "the line has flags but no command",
                         "'connect' and 'output' change this session; 'help' lists the commands");
             }
+            SessionCommands.requireCluster(session, line);
             Settings settings = GlobalOptions.resolve(line, session);
             session.warnOfExposedSecrets(settings.connection());
             boolean own =
                     line.has("--pd") || line.path().stream().limit(1).anyMatch(LOCAL::contains);
             runAction(session, own ? settings : session.route(settings), line);
+            return line;
         } catch (CtlException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
@@ -162,15 +180,8 @@ public final class CommandRunner implements Session.Runner {
         if (settings.connection().isOffline()) {
             OfflineCommands.require(line);
         }
-        Columns columns =
-                line.has(GlobalOptions.COLUMNS) ? ListColumns.selected(line, settings) : null;
-        Invocation call = new Invocation(session, settings, line, columns);
-        if (columns == null && countsColumns(settings, line)) {
-            call.note(
-                    "the columns depend on the data and can change places; fix them with "
-                            + GlobalOptions.COLUMNS
-                            + " A,B");
-        }
+        Invocation call =
+                new Invocation(session, settings, line, ListColumns.printedBy(line, settings));
         try {
             call.run();
         } catch (CtlException e) {
@@ -185,15 +196,6 @@ public final class CommandRunner implements Session.Runner {
             }
             throw UnregisteredStores.clarify(call::failFastClient, withoutQuorum(call, e));
         }
-    }
-
-    /** Returns whether a script has only the positions of a list's default columns to go by. */
-    private static boolean countsColumns(Settings settings, ParsedCommand line) {
-        return settings.switches().contains(GlobalOptions.NO_HEADERS)
-                && settings.format() != null
-                && settings.format().isDelimited()
-                && settings.jq() == null
-                && ListColumns.of(String.join(" ", line.path())).isPresent();
     }
 
     /** A member without a leader reports any cluster as not bootstrapped, and asks for a TiKV. */

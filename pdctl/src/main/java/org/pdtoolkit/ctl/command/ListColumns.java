@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
@@ -15,6 +16,7 @@ import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Columns;
 import org.pdtoolkit.ctl.render.Format;
+import org.pdtoolkit.ctl.render.TableColumns;
 
 /**
  * The columns of each list, from {@code columns.txt} and the output schema. They are known before
@@ -35,20 +37,23 @@ public final class ListColumns {
     private static Map<String, List<String>> entries() {
         Map<String, List<String>> entries = new HashMap<>();
         for (String line : Resources.text("columns.txt").replace("\n  ", " ").split("\n", -1)) {
-            int equals = line.indexOf(" = ");
-            if (!line.startsWith("#") && equals > 0) {
-                List<String> words = List.of(line.substring(equals + 3).split(" ", -1));
-                for (String path : line.substring(0, equals).split(",", -1)) {
-                    entries.put(path.strip(), words);
+            String[] sides = line.split(" (?=[=+!] )", 2);
+            if (!line.startsWith("#") && sides.length == 2) {
+                List<String> words = List.of(sides[1].substring(2).split(" ", -1));
+                for (String path : sides[0].split(",", -1)) {
+                    entries.put(path.strip() + sides[1].charAt(0), words);
                 }
             }
         }
         return entries;
     }
 
-    /** Returns all columns of a command, such as {@code store check}; empty if it is no list. */
+    /**
+     * Returns the columns of a command, such as {@code store check}, with the default ones
+     * selected; empty if it is no list.
+     */
     public static Optional<Columns> of(String path) {
-        List<String> entry = ENTRIES.getOrDefault(path, List.of());
+        List<String> entry = ENTRIES.getOrDefault(path + "=", List.of());
         String source = entry.isEmpty() ? "[]" : entry.get(0);
         List<String> names = new ArrayList<>();
         for (String word : entry.subList(Math.min(1, entry.size()), entry.size())) {
@@ -65,7 +70,15 @@ public final class ListColumns {
             Object items = Json.field(schema, "items");
             addFields("", items == null && !entry.isEmpty() ? schema : items, names);
         }
-        return names.isEmpty() ? Optional.empty() : Optional.of(new Columns(source, names, names));
+        if (names.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> table = ENTRIES.getOrDefault(path + "+", List.of("#"));
+        TableColumns fromTable =
+                new TableColumns(
+                        table.getFirst(), table.stream().filter(n -> !n.matches("[#-]")).toList());
+        List<String> defaults = names.stream().filter(name -> !name.endsWith(ANY_FIELD)).toList();
+        return Optional.of(new Columns(source, names, fromTable, defaults));
     }
 
     private static Object schemaOf(String path) {
@@ -89,41 +102,55 @@ public final class ListColumns {
                 addFields(prefix + name + ".", field, names);
                 return;
             }
-            String type = Json.compact(Json.field(field, "type"));
-            if (!type.equals("\"object\"")) {
-                names.add(prefix + name);
-            }
-            if (type.contains("object")) {
+            names.add(prefix + name);
+            if (Json.compact(Json.field(field, "type")).contains("object")) {
                 names.add(prefix + name + ANY_FIELD);
             }
         });
     }
 
+    private static List<String> names(Columns columns) {
+        return Stream.concat(columns.all().stream(), columns.fromTable().names().stream())
+                .distinct()
+                .toList();
+    }
+
     /** Returns the names that completion offers. */
     static List<String> candidates(String path) {
-        return of(path).map(Columns::all).orElse(List.of()).stream()
+        return of(path).map(ListColumns::names).orElse(List.of()).stream()
                 .filter(name -> !name.endsWith(ANY_FIELD))
                 .toList();
     }
 
     /**
-     * Returns the columns that a command line selects with {@code --columns}.
+     * Returns the columns that a command line prints: those of {@code --columns}, or the default
+     * ones in CSV and TSV. Returns {@code null} if it prints something else.
      *
      * @throws CtlException if a name is wrong, or the flag does not fit the command or the format
      */
-    static Columns selected(ParsedCommand line, Settings settings) {
+    static Columns printedBy(ParsedCommand line, Settings settings) {
+        boolean chosen = line.has(GlobalOptions.COLUMNS);
+        Format format = settings.format();
+        boolean delimited = format != null && format.isDelimited() && settings.jq() == null;
+        if (!(chosen || delimited) || line.has(GlobalOptions.HELP) || line.path().isEmpty()) {
+            return null;
+        }
         String path = String.join(" ", line.path());
-        Columns columns =
-                of(path).orElseThrow(() ->
-                        CtlException.usage(
-                                "--columns needs a list, which '" + path + "' does not print",
-                                "select fields of other results with --jq"));
+        boolean other = ENTRIES.getOrDefault(path + "!", List.of()).stream().anyMatch(line::has);
+        Columns columns = other ? null : of(path).orElse(null);
+        if (!chosen) {
+            return columns;
+        }
+        if (columns == null) {
+            throw CtlException.usage(
+                    "--columns needs a list, which '" + path + "' does not print",
+                    "select fields of other results with --jq");
+        }
         if (settings.jq() != null) {
             throw CtlException.usage(
                     "--columns cannot be combined with --jq",
                     "select the fields in the expression, as in '.stores[] | [.store.id]'");
         }
-        Format format = settings.format();
         if (format != null && format != Format.TABLE && !format.isDelimited()) {
             throw CtlException.usage(
                     "--columns does not apply to the format " + format.word(),
@@ -132,10 +159,18 @@ public final class ListColumns {
         List<String> selected = new ArrayList<>();
         for (String list : line.flags().get(GlobalOptions.COLUMNS)) {
             for (String name : list.split(",", -1)) {
-                selected.add(resolve(name.strip(), columns.all(), path));
+                selected.add(resolve(name.strip(), names(columns), path));
             }
         }
-        return new Columns(columns.source(), columns.all(), selected);
+        Columns result = columns.select(selected);
+        List<String> own = columns.fromTable().names();
+        if (result.needsTable() && columns.fromTable().hasOwnRows() && !own.containsAll(selected)) {
+            throw CtlException.usage(
+                    "the table of '%s' has other rows than its JSON, so their columns do not mix"
+                            .formatted(path),
+                    "select only from " + String.join(", ", own) + ", or only other columns");
+        }
+        return result;
     }
 
     private static String resolve(String typed, List<String> all, String path) {

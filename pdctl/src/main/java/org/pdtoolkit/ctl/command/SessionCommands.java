@@ -1,8 +1,11 @@
 package org.pdtoolkit.ctl.command;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.ConfigFile;
 import org.pdtoolkit.ctl.cli.DependentValues;
@@ -13,6 +16,8 @@ import org.pdtoolkit.ctl.cli.Session;
 import org.pdtoolkit.ctl.cli.Settings;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
+import org.pdtoolkit.ctl.client.CtlException;
+import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.PdClient;
 import org.pdtoolkit.ctl.model.Discovery;
 import org.pdtoolkit.ctl.model.MemberReport;
@@ -22,6 +27,18 @@ import org.pdtoolkit.ctl.render.Format;
 final class SessionCommands {
     /** A user's alias with one of these names keeps its meaning, because it may be older. */
     static final List<String> NAMES = List.of("connect", "output");
+
+    /** The commands that a script can run while it has no cluster. */
+    private static final List<String> WITHOUT_CLUSTER =
+            List.of(
+                    "connect",
+                    "context",
+                    "context use",
+                    "source",
+                    "output",
+                    "timing",
+                    "help",
+                    "exit");
 
     private static final String AUTO = "auto";
 
@@ -41,7 +58,8 @@ final class SessionCommands {
                 .about(
                         "Applies to the shell and scripts, and changes no file. An address keeps"
                                 + " the session's TLS settings, unless flags give others. The"
-                                + " session stays where it is if the target does not respond.")
+                                + " shell stays where it is if the target does not respond. In a"
+                                + " script, commands then fail until a connect succeeds.")
                 .example("connect pd2", "connect 10.0.1.12:2379", "connect production");
     }
 
@@ -59,6 +77,41 @@ final class SessionCommands {
                         "Applies to the shell and scripts. With auto, a terminal gets tables and a"
                                 + " pipe gets the output of pd-ctl.")
                 .example("output json");
+    }
+
+    /**
+     * Returns whether a line is meant to change the cluster, even if it is not valid: {@code
+     * connect}, {@code context use}, a misspelling of either, or only a flag that names a cluster.
+     */
+    static boolean changesCluster(String[] words) {
+        int first = CommandTree.firstWord(words);
+        if (first < 0) {
+            return Arrays.stream(words).anyMatch(word -> word.matches("-u.*|--(pd|context)(=.*)?"));
+        }
+        String noun = ClosestMatch.to(words[first], CommandTree.TOP_LEVEL_NAMES);
+        if (!noun.equals("context")) {
+            return noun.equals("connect");
+        }
+        String[] rest = Arrays.copyOfRange(words, first + 1, words.length);
+        int verb = CommandTree.firstWord(rest);
+        return verb >= 0
+                && (rest[verb].equals("use")
+                        || !CommandTree.topLevel(noun).children().containsKey(rest[verb])
+                                && !rest[verb].equals("list"));
+    }
+
+    /** Refuses a line that would run on the cluster that the script has failed to leave. */
+    static void requireCluster(Session session, ParsedCommand line) {
+        if (session.failedSwitch() != null
+                && Stream.of("--pd", "--context", "--bundle", GlobalOptions.HELP)
+                        .noneMatch(line::has)
+                && !line.path().isEmpty()
+                && !WITHOUT_CLUSTER.contains(String.join(" ", line.path()))) {
+            throw new CtlException(
+                    ExitCode.CANNOT_CONNECT,
+                    "not connected: the change of cluster at " + session.failedSwitch() + " failed",
+                    "commands run again after a 'connect' or 'context use' that succeeds");
+        }
     }
 
     private static void connect(Invocation call) {
@@ -86,7 +139,8 @@ final class SessionCommands {
 
     /** Returns the client URLs of the member with this name, or else the target itself. */
     private static String addressOf(Invocation call, String target) {
-        if (target.matches(".*[:/,].*")) {
+        // After a failed switch, the members that pdctl could look up are of the wrong cluster.
+        if (target.matches(".*[:/,].*") || call.session().failedSwitch() != null) {
             return target;
         }
         Connection present = call.session().route(call.settings()).connection();

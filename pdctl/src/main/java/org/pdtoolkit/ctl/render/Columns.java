@@ -9,45 +9,69 @@ import java.util.Map;
 import org.pdtoolkit.ctl.client.Json;
 
 /**
- * The columns of a list, and the place of its rows in a result. Unlike the default columns of
- * {@link Records}, neither depends on the data.
+ * The columns of a list, and the place of its rows in a result. Neither depends on the data.
  *
  * @param source where the rows are, in the notation that {@code columns.txt} describes
- * @param all the list's columns; the first identifies a row
+ * @param all the columns that come from the JSON; the first identifies a row
+ * @param fromTable the columns that come from the command's table
  * @param selected the columns to print, in order
  */
-public record Columns(String source, List<String> all, List<String> selected) {
+public record Columns(
+        String source, List<String> all, TableColumns fromTable, List<String> selected) {
+    /** Returns a copy that prints other columns. */
+    public Columns select(List<String> names) {
+        return new Columns(source, all, fromTable, names);
+    }
+
+    /** Returns whether a selected column is only in the command's table. */
+    public boolean needsTable() {
+        return selected.stream().anyMatch(this::isOnlyInTable);
+    }
+
+    private boolean isOnlyInTable(String name) {
+        return fromTable.names().contains(name) && !all.contains(name);
+    }
+
     /** Returns the selected values of each row; {@code null} for an absent field. */
-    List<List<Object>> rows(View view) {
+    List<List<Object>> rows(View view, Object tree) {
+        if (needsTable() && fromTable.hasOwnRows()) {
+            return TableColumns.rows(view.table()).stream()
+                    .map(row -> selected.stream().map(row::get).toList())
+                    .toList();
+        }
+        List<?> items = source.equals("table") ? view.table().rows() : items(tree);
+        List<Map<String, Object>> added =
+                needsTable()
+                        ? fromTable.match(
+                                view.table(),
+                                items.stream().map(item -> value(item, all.getFirst())).toList())
+                        : Collections.nCopies(items.size(), Map.of());
         List<List<Object>> rows = new ArrayList<>();
-        for (Object item : items(view)) {
-            Map<String, Object> fields = fields(item);
-            if (item instanceof Map) {
-                fields.putAll(view.extraColumns(item));
-            }
-            rows.add(selected.stream().map(fields::get).toList());
+        for (Object item : items) {
+            Map<String, Object> cells = added.get(rows.size());
+            Map<String, Object> extra = view.extraColumns(item);
+            rows.add(
+                    selected.stream()
+                            .map(name ->
+                                    isOnlyInTable(name)
+                                            ? cells.get(name)
+                                            : extra.getOrDefault(name, value(item, name)))
+                            .toList());
         }
         return rows;
     }
 
     /** A value or a list without field names fills the first columns. */
-    private Map<String, Object> fields(Object item) {
+    private Object value(Object item, String name) {
         if (item instanceof Map) {
-            return Records.fields(item);
+            return Records.field(item, name);
         }
-        List<?> values = item instanceof List<?> list ? list : List.of(item);
-        Map<String, Object> fields = new LinkedHashMap<>();
-        for (int i = 0; i < Math.min(values.size(), all.size()); i++) {
-            fields.put(all.get(i), values.get(i));
-        }
-        return fields;
+        List<?> values = item instanceof List<?> list ? list : Collections.singletonList(item);
+        int index = all.indexOf(name);
+        return index >= 0 && index < values.size() ? values.get(index) : null;
     }
 
-    private List<?> items(View view) {
-        if (source.equals("table")) {
-            return view.table().rows();
-        }
-        Object tree = view.tree();
+    private List<?> items(Object tree) {
         if (tree instanceof List<?> list) {
             return list.stream().filter(item -> item != null).toList();
         }
@@ -58,7 +82,7 @@ public record Columns(String source, List<String> all, List<String> selected) {
                 && object.get(source.substring(0, source.length() - 2)) instanceof List<?> list) {
             return list;
         }
-        if (Records.fields(object).containsKey(all.get(0))) {
+        if (object.containsKey(all.get(0)) || Records.field(object, all.get(0)) != null) {
             return List.of(object);
         }
         return switch (source) {

@@ -7,10 +7,10 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.pdtoolkit.ctl.client.Json;
 
@@ -35,36 +35,20 @@ final class CsvWriter {
     }
 
     /**
-     * Formats the records, one per line. A header line comes first, unless the header written by an
-     * earlier call already names all fields of these records.
-     *
-     * @param extra returns the columns to append to an item
+     * Formats records whose fields are the columns, one per line. A header line comes first, unless
+     * the header written by an earlier call already names all of these fields.
      */
-    String text(List<?> items, Function<Object, Map<String, Object>> extra) {
-        List<Map<String, Object>> records = new ArrayList<>();
-        for (Object item : items) {
-            records.add(Records.fields(item));
-        }
+    String text(List<?> items) {
+        List<Map<String, Object>> records = items.stream().map(Records::fields).toList();
         List<List<?>> lines = new ArrayList<>();
         Set<String> now = Records.names(records);
-        for (int i = 0; i < items.size(); i++) {
-            Map<String, Object> more = extra.apply(items.get(i));
-            records.get(i).putAll(more);
-            now.addAll(more.keySet());
-        }
         if (!names.containsAll(now)) {
             if (headers) {
                 lines.add(new ArrayList<>(now));
             }
             names = now;
         }
-        for (Map<String, Object> record : records) {
-            List<Object> cells = new ArrayList<>();
-            for (String name : names) {
-                cells.add(record.get(name));
-            }
-            lines.add(cells);
-        }
+        records.forEach(record -> lines.add(names.stream().map(record::get).toList()));
         return format(lines);
     }
 
@@ -74,7 +58,7 @@ final class CsvWriter {
         if (headers && names.isEmpty()) {
             lines.add(columns);
         }
-        names = Set.copyOf(columns);
+        names = new LinkedHashSet<>(columns);
         lines.addAll(rows);
         return format(lines);
     }

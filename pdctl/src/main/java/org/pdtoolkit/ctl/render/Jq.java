@@ -35,7 +35,6 @@ final class Jq {
             JqBuiltins.load(VERSION, text -> System.err.println(SafeText.lines(text)));
 
     private final JsonQuery query;
-    private final String plain;
 
     /**
      * Compiles an expression.
@@ -43,7 +42,7 @@ final class Jq {
      * @throws CtlException if it is invalid
      */
     Jq(String expression) {
-        plain = JqSyntax.rewrite(expression);
+        String plain = JqSyntax.rewrite(expression);
         try {
             query = JsonQuery.compile(plain, VERSION);
         } catch (JsonProcessingException e) {
@@ -64,23 +63,6 @@ final class Jq {
         return CtlException.usage(
                 "'" + expression + "' is not a valid jq expression: " + why,
                 "for example: pdctl member --jq '.members[].name'");
-    }
-
-    /**
-     * Returns the results as one value: the list of an iteration's results, however many there are,
-     * or else the only result. A single list of objects is a table already, also after an
-     * iteration.
-     */
-    Object whole(List<Object> results) {
-        return results.size() == 1 && (!JqIteration.iterates(plain) || isTable(results.get(0)))
-                ? results.get(0)
-                : results;
-    }
-
-    private static boolean isTable(Object result) {
-        return result instanceof List<?> rows
-                && !rows.isEmpty()
-                && rows.stream().allMatch(Map.class::isInstance);
     }
 
     /** Returns all results of the expression for a value. */

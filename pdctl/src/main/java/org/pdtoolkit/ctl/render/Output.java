@@ -1,7 +1,8 @@
 package org.pdtoolkit.ctl.render;
 
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
 
@@ -24,7 +25,8 @@ public final class Output {
      *     output, except that some results are shown as a table on a terminal.
      * @param jq a filter for each result, or {@code null}
      * @param headers whether tables, CSV and TSV have a header line
-     * @param columns the columns to print as a table, CSV or TSV; {@code null} for the default
+     * @param columns the columns to print as a table, CSV or TSV; {@code null} if the command
+     *     prints no list, or prints it in another way
      * @throws CtlException if the filter is invalid; this is detected before the command sends any
      *     request
      */
@@ -38,11 +40,24 @@ public final class Output {
 
     /** Prints a result. */
     public void show(View view) {
-        boolean human = format == null && jq == null && view.defaultsToTable();
+        Object tree = columns == null ? null : view.tree();
         // A list's command may also make a change, as 'store limit' does.
-        if (columns != null && !"success".equals(Json.field(view.tree(), "status"))) {
-            showRows(columns.rows(view));
-        } else if (format == Format.TABLE || human && console.tty().out()) {
+        if (columns == null || isSuccess(tree)) {
+            showWhole(view);
+        } else {
+            showRows(columns.rows(view, tree));
+            first = false;
+        }
+    }
+
+    private static boolean isSuccess(Object tree) {
+        return "success".equals(Json.field(tree, "status"));
+    }
+
+    /** Prints a result that is not the command's list. */
+    public void showWhole(View view) {
+        boolean human = format == null && jq == null && view.defaultsToTable();
+        if (format == Format.TABLE || human && console.tty().out()) {
             console.writeStyled(picture(view));
         } else {
             console.data(jq == null ? text(view) : filtered(jq.apply(view.tree())));
@@ -59,7 +74,7 @@ public final class Output {
 
     private void showRows(List<List<Object>> rows) {
         if (format != null && format.isDelimited()) {
-            console.data(sheet(format == Format.TSV).fixed(columns.selected(), rows));
+            console.data(sheet().fixed(columns.selected(), rows));
         } else {
             // Without a width, the table never wraps a row or turns it into a block.
             console.writeStyled(columns.table(rows, headers && first).text(0, console.paint()));
@@ -69,7 +84,7 @@ public final class Output {
     private String picture(View view) {
         Colors paint = console.paint();
         if (jq != null || !headers) {
-            Table table = jq == null ? view.table() : Table.of(jq.whole(jq.apply(view.tree())));
+            Table table = jq == null ? view.table() : Table.of(jq.apply(view.tree()));
             Table shown = headers ? table : new Table(List.of(), table.rows());
             return shown.text(console.tty().columns(), paint);
         }
@@ -82,29 +97,36 @@ public final class Output {
             case JSON -> Json.pretty(view.tree());
             case JSONL -> lines(Records.of(view.tree()));
             case YAML -> yaml(view.tree());
-            case CSV -> sheet(false).text(view.records(), view::extraColumns);
-            case TSV -> sheet(true).text(view.records(), view::extraColumns);
+            case CSV, TSV -> fields(view.tree());
             case TABLE -> throw new IllegalStateException("tables are rendered separately");
         };
     }
 
     /**
-     * Formats the results of the jq filter. If the expression builds one list, a line-based format
-     * such as CSV prints one item per line.
+     * Formats a result that is no list. The fields that it has depend on the data, so each is a
+     * row. The result of a write is one row, whose fields depend only on the command.
      */
+    private String fields(Object tree) {
+        if (isSuccess(tree)) {
+            return sheet().text(List.of(tree));
+        }
+        List<List<Object>> rows = new ArrayList<>();
+        Records.fields(tree).forEach((name, value) -> rows.add(Arrays.asList(name, value)));
+        return sheet().fixed(List.of("name", "value"), rows);
+    }
+
+    /** Formats the results of the jq filter, each as one record. */
     private String filtered(List<Object> results) {
         if (format == null) {
             return lines(results);
         }
-        List<?> items = jq.whole(results) instanceof List<?> list ? list : results;
         StringBuilder text = new StringBuilder();
         switch (format) {
             case RAW -> results.forEach(r -> text.append(plain(r)).append('\n'));
             case JSON -> results.forEach(r -> text.append(Json.pretty(r)));
-            case JSONL -> text.append(lines(items));
+            case JSONL -> text.append(lines(results));
             case YAML -> results.forEach(r -> text.append(yaml(r)));
-            case CSV -> text.append(cells(items, false));
-            case TSV -> text.append(cells(items, true));
+            case CSV, TSV -> text.append(sheet().text(results));
             case TABLE -> throw new IllegalStateException("tables are rendered separately");
         }
         return text.toString();
@@ -127,12 +149,8 @@ public final class Output {
         return separator + Yaml.text(tree);
     }
 
-    private String cells(List<?> items, boolean tabs) {
-        return sheet(tabs).text(items, item -> Map.of());
-    }
-
-    private CsvWriter sheet(boolean tabs) {
-        sheet = sheet == null ? new CsvWriter(tabs, headers) : sheet;
+    private CsvWriter sheet() {
+        sheet = sheet == null ? new CsvWriter(format == Format.TSV, headers) : sheet;
         return sheet;
     }
 }

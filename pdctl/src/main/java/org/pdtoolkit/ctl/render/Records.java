@@ -66,6 +66,27 @@ final class Records {
         return fields;
     }
 
+    /**
+     * Returns the field with a dotted name, or {@code null}. A list of labels, each with a key and
+     * a value, counts as an object.
+     */
+    static Object field(Object record, String name) {
+        if (record instanceof List<?> labels) {
+            return labels.stream()
+                    .filter(label -> name.equals(field(label, "key")))
+                    .findFirst()
+                    .map(label -> field(label, "value"))
+                    .orElse(null);
+        }
+        if (!(record instanceof Map<?, ?> fields)) {
+            return null;
+        }
+        int dot = name.indexOf('.');
+        return dot < 0 || fields.containsKey(name)
+                ? fields.get(name)
+                : field(fields.get(name.substring(0, dot)), name.substring(dot + 1));
+    }
+
     private static void addFields(String prefix, Map<?, ?> map, Map<String, Object> fields) {
         for (Map.Entry<?, ?> entry : map.entrySet()) {
             String name = prefix + entry.getKey();

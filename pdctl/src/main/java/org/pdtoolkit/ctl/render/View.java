@@ -22,15 +22,7 @@ public interface View {
         return table().text(screen.columns(), paint);
     }
 
-    /** Returns the rows of CSV and TSV. A view whose {@link #tree} has several lists picks one. */
-    default List<?> records() {
-        return Records.of(tree());
-    }
-
-    /**
-     * Returns further CSV and TSV columns for one record of {@link #tree}. They follow all other
-     * columns, so that those keep their positions.
-     */
+    /** Returns the values of the list's columns that one record of {@link #tree} lacks. */
     default Map<String, Object> extraColumns(Object record) {
         return Map.of();
     }

@@ -112,9 +112,7 @@ public final class TimelinePrinter {
             // One result, so that a table can align its rows.
             call.show(new DaysView(lines, zone, heading, call.names()));
         } else if (!forPeople) {
-            Format format = call.settings().format();
-            boolean flat = format == Format.CSV || format == Format.TSV;
-            lines.forEach(event -> call.show(new EventView(event, !flat, call.names())));
+            lines.forEach(event -> call.show(new EventView(event, call.names())));
         } else if (!lines.isEmpty()) {
             call.show(
                     new DaysView(
@@ -212,13 +210,8 @@ public final class TimelinePrinter {
         return true;
     }
 
-    /**
-     * One event. Its first six fields are those of a live event.
-     *
-     * @param detailed false to leave out the fields that differ by kind, for a single CSV header
-     */
-    private record EventView(TimelineEvent event, boolean detailed, TableNames names)
-            implements View {
+    /** One event. Its first six fields are those of a live event. */
+    private record EventView(TimelineEvent event, TableNames names) implements View {
         @Override
         public String raw() {
             return Times.utc(event.time()) + " " + SafeText.oneLine(text(event, names)) + "\n";
@@ -241,10 +234,8 @@ public final class TimelinePrinter {
             tree.put("regions", regions);
             tree.put("stores", stores);
             tree.put("count", Math.max(1, event.count()));
-            if (detailed) {
-                tree.put("ranges", event.ranges().stream().map(EventView::range).toList());
-                tree.put("details", event.fields());
-            }
+            tree.put("ranges", event.ranges().stream().map(EventView::range).toList());
+            tree.put("details", event.fields());
             return tree;
         }
 
@@ -279,7 +270,7 @@ public final class TimelinePrinter {
 
         @Override
         public Object tree() {
-            return events.stream().map(event -> new EventView(event, true, names).tree()).toList();
+            return events.stream().map(event -> new EventView(event, names).tree()).toList();
         }
 
         @Override

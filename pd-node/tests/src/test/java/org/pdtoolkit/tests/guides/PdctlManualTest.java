@@ -52,6 +52,7 @@ class PdctlManualTest {
         String scripts = manual.run("Scripts");
         assertTrue(scripts.contains("store 3 is Up\n"), scripts);
         assertTrue(scripts.matches("(?s).*\n1\t\\S+\n.*"), scripts);
+        assertTrue(scripts.contains(",leader\n"), scripts);
         String members = host.run("pdctl member list -o table");
         assertEquals(
                 3,
@@ -62,18 +63,25 @@ class PdctlManualTest {
     /** Compares the columns that pdctl declares with the fields that a cluster returns. */
     private static void everyDefaultColumnCanBeSelected(GuideHost host) {
         for (String list : LISTS.split(", ", -1)) {
-            String header =
-                    host.awaitPdctl(list + " -o csv", output -> true)
-                            .lines()
-                            .filter(line -> !line.startsWith("note:"))
-                            .findFirst()
-                            .orElseThrow();
+            // The fields of the response's records, whatever pdctl declares.
+            String records =
+                    "'if type == \"array\" then . elif .kind then [.] else"
+                            + " .members // .stores // .regions // .kvs // [.] end | .[]'";
+            String header = header(host, list + " -o csv --jq " + records);
             String selected = host.awaitPdctl(list + " -o csv --columns " + header, output -> true);
             List<String> lines =
                     selected.lines().filter(line -> !line.startsWith("note:")).toList();
             assertEquals(header, lines.get(0), list);
             assertTrue(lines.size() > 1, list + " has no rows");
         }
+    }
+
+    private static String header(GuideHost host, String command) {
+        return host.awaitPdctl(command, output -> true)
+                .lines()
+                .filter(line -> !line.startsWith("note:"))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static void aKilledRestartLetsGoOfItsStore(GuideHost host) {

@@ -87,8 +87,7 @@ public final class CertsCommand implements TableView {
         return entry.kind().name().toLowerCase(Locale.ROOT);
     }
 
-    @Override
-    public List<?> records() {
+    private List<?> records() {
         List<Object> certificates = new ArrayList<>();
         for (Entry entry : view.entries()) {
             CertificateSummary certificate = entry.certificate();

@@ -24,6 +24,7 @@ final class GcTables {
     GcTables(Invocation call) {
         boolean named =
                 call.isForPeople()
+                        || call.selectsTableColumn()
                         || call.settings().format() == Format.TABLE
                         || call.flag(GlobalOptions.NAMES);
         holders = named ? new GcHolders(call.client().connection()) : null;

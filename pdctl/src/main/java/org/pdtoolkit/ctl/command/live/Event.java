@@ -19,7 +19,7 @@ import org.pdtoolkit.ctl.tidb.TableNames;
 import org.pdtoolkit.ctl.timeline.EventFilter;
 
 /**
- * One line of {@code events}. Every event has all fields, so that CSV has a single header.
+ * One line of {@code events}. Every event has all fields.
  *
  * @param kind leader, member, store, operator, regions, connection or summary
  * @param subject the member name, store id or region id, depending on the kind; may be empty

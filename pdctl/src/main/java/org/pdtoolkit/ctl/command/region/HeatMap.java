@@ -137,7 +137,9 @@ record HeatMap(HeatData data, String by, HeatMatrix matrix, ZoneId zone, TableNa
         return kind + " from " + gap.period().text(zone) + ": " + gap.reason() + ".";
     }
 
-    /** Returns the JSON output. Only the rows are a top-level list, so that CSV has a line each. */
+    /**
+     * Returns the JSON output. Only the rows are a top-level list, so that JSONL has a line each.
+     */
     Map<String, Object> tree() {
         Map<String, Object> time = period(shown());
         time.put("step_seconds", matrix.stepMillis() / 1_000);

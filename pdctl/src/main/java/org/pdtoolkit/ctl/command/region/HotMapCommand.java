@@ -6,7 +6,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -18,7 +17,6 @@ import org.pdtoolkit.ctl.cli.UserFiles;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.keys.Keys;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
@@ -191,13 +189,7 @@ final class HotMapCommand {
 
         @Override
         public Map<String, Object> extraColumns(Object record) {
-            List<String> names = forFile().columnNames();
-            List<?> cells = Json.list(record, "bytes_per_second");
-            Map<String, Object> columns = new LinkedHashMap<>();
-            for (int i = 0; i < cells.size(); i++) {
-                columns.put(names.get(i), cells.get(i));
-            }
-            return columns;
+            return Map.of("times", forFile().columnNames());
         }
 
         @Override

@@ -30,8 +30,8 @@ record RegionView(TableNames names, RegionStates states, RegionOrder order, bool
 
     /** Returns the view for a command without filters. Only people get the states and the order. */
     static RegionView of(Invocation call, RegionOrder order) {
-        return call.isTableForPeople()
-                ? withStates(call, order, false)
+        return call.isTableForPeople() || call.selectsTableColumn()
+                ? withStates(call, order, call.selectsTableColumn())
                 : new RegionView(call.names(), null, null, false);
     }
 
@@ -55,7 +55,10 @@ record RegionView(TableNames names, RegionStates states, RegionOrder order, bool
     /** What the user has asked for, and any trouble, take the room of other columns. */
     private Table fitted(List<Region> regions, Invocation call) {
         Table table = table(regions, regions.stream().anyMatch(region -> !state(region).isEmpty()));
-        if (!table.headings().contains(STATE) && order == null && !RegionListing.hasFlags(call)) {
+        if (call.selectsTableColumn()
+                || (!table.headings().contains(STATE)
+                        && order == null
+                        && !RegionListing.hasFlags(call))) {
             return table;
         }
         List<String> optional = new ArrayList<>(List.of(EPOCH, END));

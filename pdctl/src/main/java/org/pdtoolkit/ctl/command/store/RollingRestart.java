@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TabularResponse;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -16,7 +15,6 @@ import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.RestartLease;
 import org.pdtoolkit.ctl.model.StoreMaintenance;
 import org.pdtoolkit.ctl.model.StoreStatus;
-import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.Table;
 import org.pdtoolkit.ctl.text.Times;
 import org.pdtoolkit.schedule.outage.OutageVerdict;
@@ -200,12 +198,7 @@ final class RollingRestart {
         item.put("store_id", StoreStatus.json(store.id()));
         item.put("address", store.address());
         item.put("result", result);
-        // A further field would change the default columns of CSV and TSV.
-        if (call.flag(GlobalOptions.COLUMNS)
-                || (call.settings().format() != Format.CSV
-                        && call.settings().format() != Format.TSV)) {
-            item.put("engine", store.info().kind().engine());
-        }
+        item.put("engine", store.info().kind().engine());
         results.add(item);
         return item;
     }
