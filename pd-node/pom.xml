@@ -19,6 +19,7 @@
   <modules>
     <module>units</module>
     <module>test-support</module>
+    <module>api-model</module>
     <module>raft</module>
     <module>kv</module>
     <module>http</module>

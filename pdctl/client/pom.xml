@@ -17,6 +17,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.pdtoolkit</groupId>
+      <artifactId>pd-api-model</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

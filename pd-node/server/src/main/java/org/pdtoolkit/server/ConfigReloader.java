@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.pdtoolkit.api.AdminApi.Reload;
 import org.pdtoolkit.config.LoadResult;
 import org.pdtoolkit.config.NodeConfig;
 import org.pdtoolkit.config.RoleKeys;
@@ -17,7 +18,6 @@ import org.pdtoolkit.net.tls.TlsFiles;
 import org.pdtoolkit.net.tls.TlsRules;
 import org.pdtoolkit.pdapi.http.member.ReloadEndpoints.RejectedException;
 import org.pdtoolkit.pdapi.http.member.ReloadEndpoints.Reloader;
-import org.pdtoolkit.pdapi.http.member.ReloadEndpoints.Result;
 import org.pdtoolkit.server.observe.Logging;
 import org.pdtoolkit.server.settings.FileSettings;
 import org.pdtoolkit.units.TlsFileException;
@@ -62,7 +62,7 @@ final class ConfigReloader implements Runnable, Reloader {
 
     /** Does what {@code systemctl reload} does: runs {@code --config-check}, and then reloads. */
     @Override
-    public Result reload(boolean dryRun) {
+    public Reload reload(boolean dryRun) {
         String[] check =
                 Stream.concat(Stream.of("--config-check"), Stream.of(args)).toArray(String[]::new);
         try {
@@ -79,7 +79,7 @@ final class ConfigReloader implements Runnable, Reloader {
         }
     }
 
-    private synchronized Result apply(boolean dryRun) {
+    private synchronized Reload apply(boolean dryRun) {
         LoadResult loaded = FileSettings.load(args, environment);
         if (!(loaded instanceof LoadResult.Start read)) {
             throw rejection((LoadResult.Exit) loaded);
@@ -113,7 +113,7 @@ final class ConfigReloader implements Runnable, Reloader {
                     config.logLevel(),
                     waiting.isEmpty() ? "" : " at-next-start=" + String.join(",", waiting));
         }
-        return new Result(applied, waiting, warnings);
+        return new Reload(applied, waiting, warnings);
     }
 
     private List<String> warnings(LoadResult.Start read, boolean rolesChange) {

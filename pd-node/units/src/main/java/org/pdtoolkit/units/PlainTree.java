@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
  * Converts between Jackson's streams and plain Java values: {@code Map} in document order, {@code
@@ -20,6 +19,12 @@ public final class PlainTree {
     @FunctionalInterface
     public interface Scalars {
         Object read(JsonParser parser) throws IOException;
+    }
+
+    /** Writes a value that is not a map, a list, a boolean or null. */
+    @FunctionalInterface
+    public interface Leaves {
+        void write(JsonGenerator out, Object value) throws IOException;
     }
 
     private PlainTree() {}
@@ -55,34 +60,27 @@ public final class PlainTree {
         };
     }
 
-    /**
-     * Writes a value.
-     *
-     * @param numbers returns the notation of a scalar that is a number, or null for any other
-     */
-    public static void write(JsonGenerator out, Object value, Function<Object, String> numbers)
-            throws IOException {
+    /** Writes a value. */
+    public static void write(JsonGenerator out, Object value, Leaves leaves) throws IOException {
         if (value instanceof Map<?, ?> fields) {
             out.writeStartObject();
             for (Map.Entry<?, ?> field : fields.entrySet()) {
                 out.writeFieldName(field.getKey().toString());
-                write(out, field.getValue(), numbers);
+                write(out, field.getValue(), leaves);
             }
             out.writeEndObject();
         } else if (value instanceof List<?> items) {
             out.writeStartArray();
             for (Object item : items) {
-                write(out, item, numbers);
+                write(out, item, leaves);
             }
             out.writeEndArray();
         } else if (value instanceof Boolean flag) {
             out.writeBoolean(flag);
         } else if (value == null) {
             out.writeNull();
-        } else if (numbers.apply(value) instanceof String number) {
-            out.writeNumber(number);
         } else {
-            out.writeString(value.toString());
+            leaves.write(out, value);
         }
     }
 }

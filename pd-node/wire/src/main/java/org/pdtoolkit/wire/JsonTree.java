@@ -153,18 +153,21 @@ public final class JsonTree {
     public static Bytes encode(Object value) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
-            PlainTree.write(json, value, JsonTree::number);
+            PlainTree.write(json, value, JsonTree::leaf);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return Bytes.wrap(out.toByteArray());
     }
 
-    private static String number(Object value) {
+    private static void leaf(JsonGenerator out, Object value) throws IOException {
         if (value instanceof Double number) {
             BigDecimal exact = BigDecimal.valueOf(number).stripTrailingZeros();
-            return (exact.scale() < 0 ? exact.setScale(0) : exact).toString();
+            out.writeNumber((exact.scale() < 0 ? exact.setScale(0) : exact).toString());
+        } else if (value instanceof Number) {
+            out.writeNumber(value.toString());
+        } else {
+            out.writeString(value.toString());
         }
-        return value instanceof Number ? value.toString() : null;
     }
 }

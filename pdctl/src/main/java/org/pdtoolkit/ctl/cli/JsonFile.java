@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.units.Located;
 
 /**
@@ -56,7 +56,7 @@ public record JsonFile(String name, String text, Located root) {
                 switch (parser.currentToken()) {
                     case START_OBJECT -> fields(parser);
                     case START_ARRAY -> items(parser);
-                    case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Json.Num(parser.getText());
+                    case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new JsonNumber(parser.getText());
                     case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
                     case VALUE_NULL -> null;
                     default -> parser.getText();

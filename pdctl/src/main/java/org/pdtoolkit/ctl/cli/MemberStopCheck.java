@@ -10,10 +10,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.ClusterCertificates;
 import org.pdtoolkit.ctl.model.MemberStates;
 import org.pdtoolkit.ctl.model.MemberStates.Member;
@@ -260,8 +260,8 @@ public final class MemberStopCheck implements TableView {
         Map<String, Object> tree = new LinkedHashMap<>();
         tree.put("ok", safe());
         tree.put("message", message());
-        tree.put("quorum", new Json.Num(Integer.toString(quorum())));
-        tree.put("remaining_voters", new Json.Num(Long.toString(remaining())));
+        tree.put("quorum", new JsonNumber(Integer.toString(quorum())));
+        tree.put("remaining_voters", new JsonNumber(Long.toString(remaining())));
         tree.put("members", members);
         return tree;
     }

@@ -2,8 +2,8 @@ package org.pdtoolkit.ctl.cli;
 
 import java.math.BigDecimal;
 import java.util.List;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 
 /** Converts setting values from the command line to JSON values. */
 public final class Values {
@@ -23,7 +23,7 @@ public final class Values {
         try {
             BigDecimal number = new BigDecimal(text).stripTrailingZeros();
             boolean short_ = Math.abs(number.precision() - number.scale()) <= DIGITS_MAX;
-            return short_ ? new Json.Num(number.toPlainString()) : text;
+            return short_ ? new JsonNumber(number.toPlainString()) : text;
         } catch (NumberFormatException e) {
             return text;
         }
@@ -61,8 +61,8 @@ public final class Values {
      * @param what the name of the value for error messages, such as "rate"
      * @param example a valid command line, shown as the hint
      */
-    public static Json.Num number(String text, String what, String example) {
-        if (numberOrText(text) instanceof Json.Num number) {
+    public static JsonNumber number(String text, String what, String example) {
+        if (numberOrText(text) instanceof JsonNumber number) {
             return number;
         }
         throw CtlException.usage(

@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.cli;
 
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Request;
 import org.pdtoolkit.ctl.client.Response;
@@ -21,6 +22,16 @@ public final class WriteResults {
      */
     public static void post(Invocation call, String what, String path, Map<String, ?> body) {
         show(call, send(call, what, path, body));
+    }
+
+    /** Sends a write with a record or a tree as its body, and prints PD's response. */
+    public static void post(Invocation call, String what, Route<?> route, Object body) {
+        show(call, send(call, what, route, body));
+    }
+
+    /** Sends a write through {@link Confirmation#send}, and returns PD's response. */
+    public static Response send(Invocation call, String what, Route<?> route, Object body) {
+        return Confirmation.send(call, new Request(what, route, Json.compact(body)));
     }
 
     /** Posts a JSON object through {@link Confirmation#send}, and returns PD's response. */

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.JsonNumber;
 
 /**
  * Writes records as CSV or TSV. To prevent formula injection, for example through a store label, a
@@ -109,7 +109,7 @@ final class CsvWriter {
 
     private static String cell(Object value) {
         String cell = Records.cell(value);
-        return value instanceof Json.Num || value instanceof Number ? cell : escapeFormula(cell);
+        return value instanceof JsonNumber || value instanceof Number ? cell : escapeFormula(cell);
     }
 
     private static String escapeFormula(String cell) {

@@ -22,9 +22,9 @@ import net.thisptr.jackson.jq.JsonQuery;
 import net.thisptr.jackson.jq.Scope;
 import net.thisptr.jackson.jq.Version;
 import net.thisptr.jackson.jq.Versions;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 
 /** A compiled jq expression. The jq library is large, so it is only loaded for {@code --jq}. */
 final class Jq {
@@ -115,7 +115,7 @@ final class Jq {
             list.forEach(item -> array.add(node(item)));
             return array;
         }
-        if (tree instanceof Json.Num || tree instanceof Number) {
+        if (tree instanceof JsonNumber || tree instanceof Number) {
             return number(tree.toString());
         }
         if (tree instanceof Boolean flag) {
@@ -145,7 +145,7 @@ final class Jq {
             return list;
         }
         if (node.isNumber()) {
-            return Double.isNaN(node.doubleValue()) ? null : new Json.Num(plain(node));
+            return Double.isNaN(node.doubleValue()) ? null : new JsonNumber(plain(node));
         }
         if (node.isBoolean()) {
             return node.booleanValue();

@@ -10,12 +10,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GlobalOptions;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Format;
 import org.pdtoolkit.ctl.render.SafeText;
@@ -226,8 +226,8 @@ public final class TimelinePrinter {
 
         @Override
         public Object tree() {
-            List<Json.Num> regions = event.regions().stream().map(Json.Num::new).toList();
-            List<Json.Num> stores = event.stores().stream().map(Json.Num::new).toList();
+            List<JsonNumber> regions = event.regions().stream().map(JsonNumber::new).toList();
+            List<JsonNumber> stores = event.stores().stream().map(JsonNumber::new).toList();
             boolean ofMember =
                     List.of("leader", "member", "gap").contains(event.kind())
                             && !event.member().isEmpty();
@@ -250,7 +250,7 @@ public final class TimelinePrinter {
 
         private static Map<String, Object> range(TimelineEvent.KeyRange range) {
             Map<String, Object> tree = new LinkedHashMap<>();
-            tree.put("region", new Json.Num(range.region()));
+            tree.put("region", new JsonNumber(range.region()));
             tree.put("start_key", range.start());
             tree.put("end_key", range.end());
             return tree;

@@ -7,13 +7,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.ConfigTable;
 import org.pdtoolkit.cluster.record.ScheduleRows;
 import org.pdtoolkit.cluster.record.SchedulerList;
 import org.pdtoolkit.cluster.record.StoreLimitConfig;
-import org.pdtoolkit.cluster.rule.RuleJson;
 import org.pdtoolkit.cluster.settings.ConfigEdit;
 import org.pdtoolkit.cluster.store.MaintenanceRecords;
 import org.pdtoolkit.cluster.store.StoreRecords;
@@ -147,9 +148,11 @@ final class RecordDiff {
         if (ruleWritten && records.under(KeyPath.RULES).isEmpty()) {
             // The default rule applies even though it is stored only with the first rule change.
             Bytes derived =
-                    JsonTree.encode(
-                            RuleJson.toJson(
-                                    RuleSet.defaultRule(ConfigDocument.of(records).settings())));
+                    Bytes.utf8(
+                            ApiJson.write(
+                                    RuleApi.PlacementRule.of(
+                                            RuleSet.defaultRule(
+                                                    ConfigDocument.of(records).settings()))));
             putRule("", json(derived), rules);
         }
         return rules;

@@ -80,7 +80,7 @@ public final class AffinityRecords implements RecordReader {
      * Returns the stored JSON form of an affinity group. HTTP responses contain the same fields
      * first, followed by others.
      */
-    public static Map<String, Object> toJson(AffinityGroup group) {
+    private static Map<String, Object> toJson(AffinityGroup group) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("id", group.id());
         json.put("create_timestamp", group.createdSeconds());

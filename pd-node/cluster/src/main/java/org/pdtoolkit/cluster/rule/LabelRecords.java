@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.StoredJson;
 import org.pdtoolkit.placement.Change;
@@ -16,7 +18,6 @@ import org.pdtoolkit.schedule.cluster.Cluster;
 import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.schedule.rule.RuleRefused;
-import org.pdtoolkit.wire.JsonTree;
 
 /**
  * Loads and writes region label rules. A stored rule that cannot be parsed might forbid merges or
@@ -129,6 +130,8 @@ public final class LabelRecords implements RecordReader {
     }
 
     private static void put(LabelRule rule, Change.Writes writes) {
-        writes.put(KeyPath.REGION_LABELS + rule.id(), JsonTree.encode(LabelRuleJson.toJson(rule)));
+        writes.put(
+                KeyPath.REGION_LABELS + rule.id(),
+                Bytes.utf8(ApiJson.write(RuleApi.RegionLabelRule.of(rule))));
     }
 }

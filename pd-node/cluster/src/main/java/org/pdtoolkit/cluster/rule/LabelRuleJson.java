@@ -6,45 +6,14 @@ import static org.pdtoolkit.cluster.record.StoredJson.objects;
 import static org.pdtoolkit.cluster.record.StoredJson.string;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pdtoolkit.schedule.region.KeySpan;
 import org.pdtoolkit.schedule.rule.LabelInput;
-import org.pdtoolkit.schedule.rule.LabelRule;
 import org.pdtoolkit.wire.JsonTree;
 
-/** The JSON codec for region label rules, in PD's format. Values are {@link JsonTree} values. */
+/** Parses region label rules from {@link JsonTree} values, as leniently as PD does. */
 public final class LabelRuleJson {
     private LabelRuleJson() {}
-
-    public static Map<String, Object> toJson(LabelRule rule) {
-        List<Object> labels = new ArrayList<>();
-        for (LabelRule.Label label : rule.labels()) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("key", label.key());
-            json.put("value", label.value());
-            if (!label.ttl().isEmpty()) {
-                json.put("ttl", label.ttl());
-                json.put("start_at", label.startAt());
-            }
-            labels.add(json);
-        }
-        List<Object> ranges = new ArrayList<>();
-        for (KeySpan span : rule.spans()) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("start_key", span.start().toHex());
-            json.put("end_key", span.end().toHex());
-            ranges.add(json);
-        }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", rule.id());
-        json.put("index", rule.index());
-        json.put("labels", labels);
-        json.put("rule_type", "key-range");
-        json.put("data", ranges);
-        return json;
-    }
 
     /**
      * Parses a rule from a request or a stored record. Malformed key ranges do not throw; the error

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.record.StoredJson;
 import org.pdtoolkit.placement.Change;
@@ -22,7 +24,6 @@ import org.pdtoolkit.schedule.rule.RuleGroup;
 import org.pdtoolkit.schedule.rule.RuleLimits;
 import org.pdtoolkit.schedule.rule.RuleRefused;
 import org.pdtoolkit.schedule.rule.RuleSet;
-import org.pdtoolkit.wire.JsonTree;
 
 /**
  * Loads and writes placement rules and rule groups incrementally. While no rule is stored, the
@@ -153,13 +154,13 @@ public final class RuleRecords implements RecordReader {
         }
         for (Rule.Key key : keys) {
             Rule rule = changed.get(key.groupId(), key.id());
-            write(path(key), rule == null ? null : RuleJson.toJson(rule), records, writes);
+            write(path(key), rule == null ? null : RuleApi.PlacementRule.of(rule), records, writes);
         }
         for (String id : changed.editedGroups()) {
             RuleGroup group = changed.groupOrDefault(id);
             write(
                     KeyPath.RULE_GROUPS + id,
-                    group.plain() ? null : RuleJson.toJson(group),
+                    group.plain() ? null : RuleApi.Group.of(group),
                     records,
                     writes);
         }
@@ -173,7 +174,7 @@ public final class RuleRecords implements RecordReader {
     private static void write(String path, Object json, Records records, Change.Writes writes) {
         Bytes stored = records.get(path);
         if (json != null) {
-            Bytes value = JsonTree.encode(json);
+            Bytes value = Bytes.utf8(ApiJson.write(json));
             if (!value.equals(stored)) {
                 writes.put(path, value);
             }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import org.pdtoolkit.api.EtcdApi;
 import org.pdtoolkit.kv.KvError;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.observe.HealthChecks;
@@ -58,9 +59,9 @@ public final class EtcdEndpoints implements HttpEndpoints, AutoCloseable {
 
     @Override
     public void addTo(Router router) {
-        router.add(Router.ANY, "/health", onlyGet(this::health))
-                .add(Router.ANY, "/version", onlyGet(this::version))
-                .add(Router.ANY, "/metrics", this::metrics);
+        router.add(EtcdApi.HEALTH, onlyGet(this::health))
+                .add(EtcdApi.VERSION, onlyGet(this::version))
+                .add(EtcdApi.METRICS, this::metrics);
         addChecks(router, "/livez", HealthChecks.LIVE);
         addChecks(router, "/readyz", HealthChecks.READY);
     }

@@ -15,6 +15,8 @@ import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Map;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.JsonNumber;
 
 /**
  * Writes JSON byte for byte like PD's encoder: two-space indent, a trailing newline, {@code <},
@@ -30,9 +32,6 @@ public final class GoJson {
                     .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
                     .withObjectEmptySeparator("")
                     .withArrayEmptySeparator("");
-
-    private static final double EXPONENT_BELOW = 1e-6;
-    private static final double EXPONENT_FROM = 1e21;
 
     private GoJson() {}
 
@@ -110,7 +109,10 @@ public final class GoJson {
         return out.toByteArray();
     }
 
-    /** Writes a value in the representation of {@link org.pdtoolkit.wire.JsonTree}. */
+    /**
+     * Writes a record of the API, or a value in the representation of {@link
+     * org.pdtoolkit.wire.JsonTree}.
+     */
     public static void value(JsonGenerator json, Object value) throws IOException {
         if (value instanceof Map<?, ?> fields) {
             json.writeStartObject();
@@ -128,30 +130,16 @@ public final class GoJson {
         } else if (value instanceof Boolean flag) {
             json.writeBoolean(flag);
         } else if (value instanceof Double || value instanceof BigDecimal) {
-            json.writeNumber(number(((Number) value).doubleValue()));
+            json.writeNumber(JsonNumber.of(((Number) value).doubleValue()).text());
         } else if (value instanceof Number number) {
             json.writeNumber(number.toString());
+        } else if (value instanceof Record) {
+            ApiJson.write(value, json);
         } else if (value == null) {
             json.writeNull();
         } else {
             json.writeString((String) value);
         }
-    }
-
-    /**
-     * Formats a number like Go, without a decimal point if it is whole. JSON cannot represent NaN
-     * or infinity, so NaN is written as 0 and infinity as the largest finite number. This avoids
-     * failing the whole response.
-     */
-    static String number(double value) {
-        if (!Double.isFinite(value)) {
-            return number(Double.isNaN(value) ? 0 : Math.copySign(Double.MAX_VALUE, value));
-        }
-        double size = Math.abs(value);
-        if (size != 0 && (size < EXPONENT_BELOW || size >= EXPONENT_FROM)) {
-            return String.valueOf(value).replace(".0E", "E").replace("E", size < 1 ? "e" : "e+");
-        }
-        return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
     }
 
     public static void unsignedField(JsonGenerator json, String name, long value)

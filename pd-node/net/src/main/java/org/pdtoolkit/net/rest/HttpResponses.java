@@ -1,5 +1,6 @@
 package org.pdtoolkit.net.rest;
 
+import org.pdtoolkit.api.ApiJson;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.wire.ErrorCatalogue;
 import org.pdtoolkit.wire.ErrorRow;
@@ -24,6 +25,11 @@ public final class HttpResponses {
         return HttpReply.of(200, JSON, GoJson.indented(content));
     }
 
+    /** Returns a 200 response with a record of the API, or with a list or a map of them. */
+    public static HttpReply ok(Object value) {
+        return json(json -> ApiJson.write(value, json));
+    }
+
     /** Returns a response whose body is a JSON string and a newline. */
     public static HttpReply message(int status, String text) {
         return HttpReply.of(status, JSON, GoJson.indented(json -> json.writeString(text)));
@@ -35,7 +41,7 @@ public final class HttpResponses {
     }
 
     /**
-     * Returns a JSON response for a value in the representation of {@link
+     * Returns a JSON response for a record of the API, or a value in the representation of {@link
      * org.pdtoolkit.wire.JsonTree}.
      */
     public static HttpReply tree(int status, Object value) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpHandler;
 import org.pdtoolkit.net.port.HttpReply;
@@ -21,7 +22,7 @@ import org.pdtoolkit.wire.ApiException;
  */
 public final class Router {
     /** The wildcard to pass as the method of a route that accepts every HTTP method. */
-    public static final String ANY = "*";
+    public static final String ANY = Route.ANY;
 
     /** Prefix of PD's v2 API, which has its own rules for 404 and trailing slashes. */
     public static final String V2_ROOT = "/pd/api/v2";
@@ -35,7 +36,7 @@ public final class Router {
      */
     private static final String AS_SENT = "{%";
 
-    private record Route(String method, List<String> segments, HttpEndpoint endpoint) {
+    private record Entry(String method, List<String> segments, HttpEndpoint endpoint) {
         boolean asSent() {
             return segments.getLast().startsWith(AS_SENT);
         }
@@ -46,7 +47,7 @@ public final class Router {
     }
 
     /** A route whose template matches a path, and the values of its placeholders. */
-    private record Match(Route route, List<String> variables) {}
+    private record Match(Entry route, List<String> variables) {}
 
     /** A filter that runs before every endpoint and may respond instead of it. */
     public interface Filter {
@@ -67,7 +68,7 @@ public final class Router {
 
     private static final Filter OPEN = (call, route, endpoint) -> endpoint.get();
 
-    private final List<Route> routes = new ArrayList<>();
+    private final List<Entry> routes = new ArrayList<>();
     private Filter gate = OPEN;
     private Guard guard = (call, next) -> next.handle(call);
 
@@ -78,8 +79,12 @@ public final class Router {
      *     final {@code {%…}} matches a segment that the endpoint decodes itself
      */
     public Router add(String method, String template, HttpEndpoint endpoint) {
-        routes.add(new Route(method, List.of(template.split("/", -1)), endpoint));
+        routes.add(new Entry(method, List.of(template.split("/", -1)), endpoint));
         return this;
+    }
+
+    public Router add(Route<?> route, HttpEndpoint endpoint) {
+        return add(route.method(), route.path(), endpoint);
     }
 
     public Router withFilter(Filter wanted) {
@@ -148,7 +153,7 @@ public final class Router {
         List<String> sent = List.of(path.split("/", -1));
         List<String> decoded = decoded(path);
         List<Match> found = new ArrayList<>(2);
-        for (Route route : routes) {
+        for (Entry route : routes) {
             match(route.segments(), route.asSent() ? sent : decoded)
                     .ifPresent(variables -> found.add(new Match(route, variables)));
         }
@@ -168,7 +173,7 @@ public final class Router {
                     HttpResponses.plain(400, "400 Bad Request").withError(e.row()));
         }
         for (Match found : matches) {
-            Route route = found.route();
+            Entry route = found.route();
             if (takes(route, call)) {
                 return through.apply(call, route.template(), () -> invoke(found, call));
             }
@@ -188,7 +193,7 @@ public final class Router {
         }
     }
 
-    private static boolean takes(Route route, HttpCall call) {
+    private static boolean takes(Entry route, HttpCall call) {
         return route.method().equals(ANY) || route.method().equals(call.method());
     }
 

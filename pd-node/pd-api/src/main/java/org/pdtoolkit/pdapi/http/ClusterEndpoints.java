@@ -12,10 +12,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.ClusterApi;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.port.NodeInfo;
-import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
@@ -68,34 +69,27 @@ public final class ClusterEndpoints implements HttpEndpoints {
         HttpEndpoint ping =
                 (call, variables) ->
                         done(damaged.getAsBoolean() ? here.with(STORAGE_DAMAGED, "true") : here);
-        router.add("GET", PdApi.V1 + "/cluster", this::cluster)
-                .add(Router.ANY, PdApi.V1 + "/cluster/status", this::clusterStatus)
-                .add("GET", PdApi.V1 + "/version", this::version)
-                .add("GET", PdApi.V1 + "/status", this::status)
-                .add("GET", PdApi.V1 + "/ping", ping)
-                .add("GET", "/pd/ping", ping);
+        router.add(ClusterApi.CLUSTER, this::cluster)
+                .add(ClusterApi.STATUS, this::clusterStatus)
+                .add(MemberApi.VERSION, this::version)
+                .add(MemberApi.STATUS, this::status)
+                .add(MemberApi.PING, ping)
+                .add(MemberApi.OLD_PING, ping);
     }
 
     private CompletionStage<HttpReply> cluster(HttpCall call, List<String> variables) {
         return done(
-                HttpResponses.json(json -> {
-                    json.writeStartObject();
-                    GoJson.unsignedField(json, "id", cluster.clusterId());
-                    json.writeNumberField("max_peer_count", maxReplicas.getAsInt());
-                    json.writeEndObject();
-                }));
+                HttpResponses.ok(
+                        new ClusterApi.Cluster(cluster.clusterId(), maxReplicas.getAsInt())));
     }
 
     private CompletionStage<HttpReply> clusterStatus(HttpCall call, List<String> variables) {
         return done(
-                HttpResponses.json(json -> {
-                    json.writeStartObject();
-                    json.writeStringField(
-                            "raft_bootstrap_time", time(cluster.bootstrapTimeNanos()));
-                    json.writeBooleanField("is_initialized", cluster.bootstrappedWithoutRegions());
-                    json.writeStringField("replication_status", "");
-                    json.writeEndObject();
-                }));
+                HttpResponses.ok(
+                        new ClusterApi.ClusterStatus(
+                                time(cluster.bootstrapTimeNanos()),
+                                cluster.bootstrappedWithoutRegions(),
+                                "")));
     }
 
     private CompletionStage<HttpReply> version(HttpCall call, List<String> variables) {
@@ -111,16 +105,15 @@ public final class ClusterEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> status(HttpCall call, List<String> variables) {
+        NodeInfo info = node.get();
         return done(
-                HttpResponses.json(json -> {
-                    json.writeStartObject();
-                    json.writeStringField("build_ts", node.get().buildTime());
-                    json.writeStringField("version", node.get().version());
-                    json.writeStringField("git_hash", node.get().gitHash());
-                    json.writeNumberField("start_timestamp", node.get().startTimestampSeconds());
-                    json.writeStringField("kernel_type", "Classic");
-                    json.writeEndObject();
-                }));
+                HttpResponses.ok(
+                        new MemberApi.BuildStatus(
+                                info.buildTime(),
+                                info.version(),
+                                info.gitHash(),
+                                info.startTimestampSeconds(),
+                                "Classic")));
     }
 
     /**

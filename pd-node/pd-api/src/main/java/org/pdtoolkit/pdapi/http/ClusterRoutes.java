@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.BadRequestException;
@@ -41,10 +42,9 @@ public final class ClusterRoutes {
     }
 
     /** Adds an endpoint that is called only after the cluster is bootstrapped. */
-    public ClusterRoutes add(String method, String path, HttpEndpoint endpoint) {
+    public ClusterRoutes add(Route<?> route, HttpEndpoint endpoint) {
         return addUnchecked(
-                method,
-                path,
+                route,
                 (call, variables) ->
                         known.getAsBoolean()
                                 ? endpoint.handle(call, variables)
@@ -52,10 +52,9 @@ public final class ClusterRoutes {
     }
 
     /** Adds an endpoint that is called even if the cluster is not bootstrapped. */
-    public ClusterRoutes addUnchecked(String method, String path, HttpEndpoint endpoint) {
+    public ClusterRoutes addUnchecked(Route<?> route, HttpEndpoint endpoint) {
         router.add(
-                method,
-                PdApi.V1 + path,
+                route,
                 (call, variables) -> {
                     CompletionStage<HttpReply> response;
                     try {

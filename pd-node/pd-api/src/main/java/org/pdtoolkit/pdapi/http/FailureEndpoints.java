@@ -1,13 +1,12 @@
 package org.pdtoolkit.pdapi.http;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.cluster.record.InvalidRecords;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -25,11 +24,6 @@ import org.pdtoolkit.schedule.cluster.Failures.InvalidRecord;
  * does not have these endpoints.
  */
 public final class FailureEndpoints implements HttpEndpoints {
-    /**
-     * The path that lists this member's internal errors. Each member serves it locally, even
-     * without a quorum.
-     */
-    static final String FAILURES = "/admin/failures";
 
     private final PdCluster cluster;
     private final InvalidRecords invalidRecords;
@@ -45,8 +39,8 @@ public final class FailureEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, cluster)
-                .addUnchecked("GET", FAILURES, this::list)
-                .add("DELETE", "/admin/invalid-record", this::delete);
+                .addUnchecked(AdminApi.FAILURES, this::list)
+                .add(AdminApi.DELETE_INVALID_RECORD, this::delete);
     }
 
     private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
@@ -54,45 +48,35 @@ public final class FailureEndpoints implements HttpEndpoints {
                 cluster.bootstrapped()
                         ? invalidRecords.list()
                         : CompletableFuture.completedFuture(List.of());
-        return invalid.thenApply(records -> HttpResponses.json(json -> write(json, records)));
+        return invalid.thenApply(records -> HttpResponses.ok(describe(records)));
     }
 
-    private void write(JsonGenerator json, Collection<InvalidRecord> records) throws IOException {
-        json.writeStartObject();
-        json.writeArrayFieldStart("internal_errors");
-        for (FailureLog.Entry entry : FailureLog.entries()) {
-            json.writeStartObject();
-            json.writeStringField("source", entry.source());
-            json.writeNumberField("count", entry.count());
-            json.writeStringField("last_time", Instant.ofEpochMilli(entry.lastMillis()).toString());
-            json.writeStringField("last_error", entry.lastError());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeArrayFieldStart("invalid_records");
-        for (InvalidRecord record : records) {
-            json.writeStartObject();
-            json.writeStringField("path", record.path());
-            json.writeStringField("reason", record.reason());
-            json.writeBooleanField("blocks_scheduling", record.blocksScheduling());
-            json.writeBooleanField("deletable", invalidRecords.isDeletable(record.path()));
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        writeLog(json, log.get());
-        json.writeEndObject();
-    }
-
-    private static void writeLog(JsonGenerator json, LogHealth health) throws IOException {
-        json.writeObjectFieldStart("log");
-        json.writeNumberField("blocked_ms", health.blockedMillis());
-        json.writeNumberField("dropped_lines", health.droppedLines());
-        json.writeNumberField("dropped_audit_records", health.droppedAuditRecords());
-        if (health.droppedLines() > 0) {
-            Instant last = Instant.ofEpochMilli(health.lastDropMillis());
-            json.writeStringField("last_drop_time", last.toString());
-        }
-        json.writeEndObject();
+    private AdminApi.Failures describe(Collection<InvalidRecord> records) {
+        LogHealth health = log.get();
+        return new AdminApi.Failures(
+                FailureLog.entries().stream()
+                        .map(one ->
+                                new AdminApi.InternalFailure(
+                                        one.source(),
+                                        one.count(),
+                                        Instant.ofEpochMilli(one.lastMillis()),
+                                        one.lastError()))
+                        .toList(),
+                records.stream()
+                        .map(one ->
+                                new AdminApi.InvalidRecord(
+                                        one.path(),
+                                        one.reason(),
+                                        one.blocksScheduling(),
+                                        invalidRecords.isDeletable(one.path())))
+                        .toList(),
+                new AdminApi.LogState(
+                        health.blockedMillis(),
+                        health.droppedLines(),
+                        health.droppedAuditRecords(),
+                        health.droppedLines() > 0
+                                ? Instant.ofEpochMilli(health.lastDropMillis())
+                                : null));
     }
 
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.http.HttpResult;
 import org.pdtoolkit.http.HttpSender;
 import org.pdtoolkit.kv.group.Member;
@@ -30,7 +31,7 @@ public final class MemberClient implements AutoCloseable {
 
     /** Returns whether a member responds to a ping, and reports no damage. Never fails. */
     public CompletableFuture<Boolean> ping(Member member) {
-        ClassicHttpRequest request = HttpSender.request("GET", PdApi.V1 + "/ping");
+        ClassicHttpRequest request = HttpSender.request("GET", MemberApi.PING.path());
         request.addHeader(PdApi.ALLOW_FOLLOWER, "true");
         return pings.send(destination(member), request, PING_TIMEOUT, HttpResult::read)
                 .orTimeout(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

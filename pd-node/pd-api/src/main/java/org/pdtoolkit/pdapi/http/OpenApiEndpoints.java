@@ -1,6 +1,7 @@
 package org.pdtoolkit.pdapi.http;
 
 import java.util.concurrent.CompletableFuture;
+import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoint;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -25,6 +26,6 @@ public final class OpenApiEndpoints implements HttpEndpoints {
         // Build the document off the network event loop, which also serves timestamps.
         HttpEndpoint endpoint =
                 (call, variables) -> CompletableFuture.supplyAsync(() -> Holder.REPLY);
-        router.add("GET", PATH, endpoint).add("GET", "/swagger/doc.json", endpoint);
+        router.add(AdminApi.OPENAPI, endpoint).add(AdminApi.SWAGGER, endpoint);
     }
 }

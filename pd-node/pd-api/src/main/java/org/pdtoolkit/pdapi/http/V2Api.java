@@ -227,4 +227,9 @@ public final class V2Api {
         }
         return texts;
     }
+
+    /** Returns a 200 response with a record of the API, or with a list of them. */
+    public static HttpReply ok(Object value) {
+        return json(json -> GoJson.value(json, value));
+    }
 }

@@ -1,9 +1,7 @@
 package org.pdtoolkit.schedule.outage;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The failures that all regions would survive now.
@@ -120,35 +118,5 @@ public record FaultTolerance(
 
     private static String count(long count, String noun) {
         return count + " " + noun + (count == 1 ? "" : "s");
-    }
-
-    /** Returns the JSON form as maps and lists. */
-    public Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("summary", summary());
-        json.put("regions", regions);
-        json.put("unavailable_regions", unavailable);
-        json.put("unreported_regions", unreported);
-        json.put("holes", holes);
-        json.put("levels", levels.stream().map(FaultTolerance::json).toList());
-        return json;
-    }
-
-    private static Map<String, Object> json(Level level) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", level.name());
-        json.put("domains", level.domains());
-        json.put("survives", (long) level.survives());
-        json.put("risks", level.risks().stream().map(FaultTolerance::json).toList());
-        json.put("unlabeled_store_ids", OutageVerdict.ids(level.unlabeled()));
-        return json;
-    }
-
-    private static Map<String, Object> json(Risk risk) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("domain", risk.domain());
-        json.put("regions", risk.regions());
-        json.put("misplaced_regions", risk.misplaced());
-        return json;
     }
 }

@@ -1,9 +1,7 @@
 package org.pdtoolkit.schedule.outage;
 
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -183,51 +181,5 @@ public record OutageVerdict(
                         .map(Long::toUnsignedString)
                         .collect(Collectors.joining(", "))
                 + (more > 0 ? " and " + more + " more" : "");
-    }
-
-    /**
-     * Returns the JSON form as maps and lists. Ids are {@link BigInteger}, as they are unsigned.
-     */
-    public Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("ok", safe());
-        json.put("store_ids", ids(stores));
-        json.put("regions", regions);
-        json.put("affected_regions", affected);
-        json.put("problems", problems.stream().map(OutageVerdict::json).toList());
-        json.put("unconfirmed_store_ids", ids(unconfirmed));
-        if (!drState.isEmpty()) {
-            json.put("dr_state", drState);
-            json.put("needs_async", needsAsync);
-        }
-        if (!warnings.isEmpty()) {
-            json.put("warnings", warnings);
-        }
-        return json;
-    }
-
-    private static Map<String, Object> json(Problem problem) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("cause", problem.cause());
-        json.put("message", problem.message());
-        json.put("count", problem.count());
-        json.put("store_ids", ids(problem.stores()));
-        json.put("examples", problem.examples().stream().map(OutageVerdict::json).toList());
-        return json;
-    }
-
-    private static Map<String, Object> json(Example example) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("region_id", id(example.region()));
-        json.put("detail", example.detail());
-        return json;
-    }
-
-    static List<BigInteger> ids(List<Long> ids) {
-        return ids.stream().map(OutageVerdict::id).toList();
-    }
-
-    private static BigInteger id(long id) {
-        return new BigInteger(Long.toUnsignedString(id));
     }
 }

@@ -3,7 +3,6 @@ package org.pdtoolkit.ctl.client;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.PrettyPrinter;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
@@ -13,43 +12,69 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.units.PlainTree;
 
 /**
  * JSON as plain Java values: {@code Map} (insertion-ordered), {@code List}, {@code String}, {@link
- * Num}, {@code Boolean} and {@code null}. Only commands that parse a body load this class.
+ * JsonNumber}, {@code Boolean} and {@code null}. What is written may also contain records. Only
+ * commands that parse a body load this class.
  */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
-
-    /** A JSON number, kept as text because a double cannot represent PD's 64-bit ids exactly. */
-    public record Num(String text) {
-        @Override
-        public String toString() {
-            return text;
-        }
-    }
 
     private Json() {}
 
     /**
      * Parses one JSON document.
      *
-     * @throws CtlException with {@link ExitCode#FAILED} if the text is not JSON
+     * @throws CtlException with {@link Reason#INVALID_RESPONSE} if the text is not JSON
      */
     public static Object parse(String text) {
-        try (JsonParser parser = FACTORY.createParser(text)) {
-            parser.nextToken();
-            Object tree = value(parser);
-            if (parser.nextToken() != null) {
-                throw notJson("unexpected data after the first value", null);
-            }
-            return tree;
-        } catch (JsonProcessingException e) {
-            throw notJson(e.getOriginalMessage(), e);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        return read(Object.class, text);
+    }
+
+    /** Like {@link #parse}, for a record of which no required field may be missing. */
+    public static <T> T read(Class<T> type, String text) {
+        try {
+            return ApiJson.read(type, text);
+        } catch (InvalidJsonException e) {
+            throw invalid(e);
         }
+    }
+
+    /** Like {@link #read(Class, String)}, for the response of a route. */
+    public static <T> T read(Route<T> route, String body) {
+        try {
+            return route.read(body);
+        } catch (InvalidJsonException e) {
+            throw invalid(e);
+        }
+    }
+
+    /** Like {@link #read(Class, String)}, for JSON that is already parsed. */
+    public static <T> T convert(Class<T> type, Object tree) {
+        return read(type, compact(tree));
+    }
+
+    /** Returns the failure of a command whose response does not fit its type. */
+    public static CtlException invalid(InvalidJsonException cause) {
+        return new CtlException(
+                        ExitCode.FAILED,
+                        "invalid response from PD: " + cause.getMessage(),
+                        "check that the address is a PD client URL of a supported release, and"
+                                + " that no proxy changes the responses; -o raw prints the"
+                                + " response unparsed",
+                        cause.getCause())
+                .because(Reason.INVALID_RESPONSE);
+    }
+
+    /** Returns the plain values of a record, or of a map or list that contains records. */
+    public static Object tree(Object value) {
+        return parse(compact(value));
     }
 
     /**
@@ -63,24 +88,9 @@ public final class Json {
         }
     }
 
-    private static CtlException notJson(String why, Throwable cause) {
-        return new CtlException(
-                ExitCode.FAILED,
-                "the response is not valid JSON: " + why,
-                "check that the address is a PD client URL; -o raw prints the response unparsed",
-                cause);
-    }
-
     /** Reads the value at the parser's current token. */
     public static Object value(JsonParser parser) throws IOException {
-        if (parser.currentToken() == null) {
-            throw notJson("the input is empty", null);
-        }
-        return PlainTree.read(parser, Json::scalar);
-    }
-
-    private static Object scalar(JsonParser parser) throws IOException {
-        return parser.currentToken().isNumeric() ? new Num(parser.getText()) : parser.getText();
+        return ApiJson.tree(parser);
     }
 
     /**
@@ -142,21 +152,20 @@ public final class Json {
             if (printer != null) {
                 generator.setPrettyPrinter(printer);
             }
-            PlainTree.write(
-                    generator,
-                    tree,
-                    value ->
-                            value instanceof Num || value instanceof Number
-                                    ? value.toString()
-                                    : null);
+            PlainTree.write(generator, tree, Json::scalar);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return text.toString();
     }
 
-    /** Returns an unsigned 64-bit number. */
-    public static Num unsigned(long value) {
-        return new Num(Long.toUnsignedString(value));
+    private static void scalar(JsonGenerator out, Object value) throws IOException {
+        if (value instanceof JsonNumber || value instanceof Number) {
+            out.writeNumber(value.toString());
+        } else if (value instanceof Record) {
+            ApiJson.write(value, out);
+        } else {
+            out.writeString(value.toString());
+        }
     }
 }

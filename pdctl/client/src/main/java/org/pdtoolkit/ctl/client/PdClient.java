@@ -7,10 +7,13 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.Route;
 
 /**
  * The HTTP client for a PD cluster. Tries the endpoints in order until one succeeds; see {@link
@@ -98,6 +101,65 @@ public final class PdClient {
         return call(new Request(what, "GET", path, null));
     }
 
+    /**
+     * Sends a request without a body, and returns the response unparsed. A write is sent at most
+     * once.
+     *
+     * @param what describes the request in error messages, such as "get the members"
+     * @throws CtlException if the request fails; with {@link ExitCode#UNKNOWN_OUTCOME} if a write
+     *     was sent but got no response
+     */
+    public Response call(String what, Route<?> route) {
+        return call(new Request(what, route));
+    }
+
+    /** Like {@link #call(String, Route)}, with a record or a tree as the body. */
+    public Response call(String what, Route<?> route, Object body) {
+        return call(new Request(what, route, Json.compact(body)));
+    }
+
+    /** Like {@link #call(String, Route)}, and parses the response. */
+    public <T> T get(String what, Route<T> route) {
+        return Json.read(route, call(what, route).body());
+    }
+
+    /** Like {@link #get}, but a follower responds itself instead of forwarding to the leader. */
+    public <T> T getLocal(String what, Route<T> route) {
+        return Json.read(route, call(new Request(what, route).local()).body());
+    }
+
+    /** Like {@link #get}, but returns empty if the server lacks the endpoint. */
+    public <T> Optional<T> getIfServed(String what, Route<T> route) {
+        try {
+            return Optional.ofNullable(get(what, route));
+        } catch (CtlException e) {
+            if (e.is(Reason.MISSING_ROUTE)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Like {@link #get}, but returns empty if the server lacks the endpoint or the object, or has
+     * no stores yet.
+     */
+    public <T> Optional<T> find(String what, Route<T> route) {
+        try {
+            return Optional.ofNullable(get(what, route));
+        } catch (CtlException e) {
+            if (e.isMissing() || e.is(Reason.NOT_BOOTSTRAPPED)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Sends a read request and streams the response, which may be large. */
+    public void read(String what, Route<?> route, BodyReader reader) {
+        read(new Request(what, route), reader);
+    }
+
     /** Sends a GET request and parses the response; see {@link Json}. */
     public Object json(String what, String path) {
         return Json.parse(get(what, path).body());
@@ -165,7 +227,11 @@ public final class PdClient {
 
     /** Sends any read request and streams the response. */
     public void read(Request request, BodyReader reader) {
-        call(request, reader);
+        try {
+            call(request, reader);
+        } catch (InvalidJsonException e) {
+            throw Json.invalid(e);
+        }
     }
 
     /**

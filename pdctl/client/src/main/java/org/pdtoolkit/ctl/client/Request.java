@@ -2,6 +2,7 @@ package org.pdtoolkit.ctl.client;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.Route;
 
 /**
  * An HTTP request to PD.
@@ -22,6 +23,25 @@ public record Request(
 
     public Request(String what, String method, String path, String body) {
         this(what, method, path, body, Map.of());
+    }
+
+    /** Creates a request without a body. */
+    public Request(String what, Route<?> route) {
+        this(what, route, null);
+    }
+
+    /**
+     * Creates a request.
+     *
+     * @param body the JSON, or {@code null} for none
+     */
+    public Request(String what, Route<?> route, String body) {
+        this(what, route.method().replace(Route.ANY, "GET"), route.path(), body);
+    }
+
+    /** Returns whether this is a request of the route, with any values and parameters. */
+    public boolean is(Route<?> route) {
+        return method.equals(route.method().replace(Route.ANY, "GET")) && route.matches(path);
     }
 
     /** Returns a copy with one more header. */

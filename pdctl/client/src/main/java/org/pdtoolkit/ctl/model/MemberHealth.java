@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.PdClient;
 
@@ -50,7 +51,7 @@ public record MemberHealth(String name, String id, List<String> clientUrls, bool
     public Map<String, Object> json() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("name", name);
-        json.put("member_id", new Json.Num(id));
+        json.put("member_id", new JsonNumber(id));
         json.put("client_urls", clientUrls.isEmpty() ? null : clientUrls);
         json.put("health", healthy);
         return json;

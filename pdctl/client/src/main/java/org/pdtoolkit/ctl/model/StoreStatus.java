@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
 import org.pdtoolkit.ctl.client.Json;
@@ -79,8 +80,8 @@ public record StoreStatus(Object item) {
     }
 
     /** Returns a store id as a JSON number. */
-    public static Json.Num json(long id) {
-        return Json.unsigned(id);
+    public static JsonNumber json(long id) {
+        return JsonNumber.unsigned(id);
     }
 
     public long id() {

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.tidb;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.client.Cancellation;
 import org.pdtoolkit.ctl.client.Connection;
@@ -74,7 +75,7 @@ final class ComponentRecords {
             records.put(
                     pair.text(1),
                     value.matches("[1-9]\\d{0,17}")
-                            ? Map.of("start_ts", new Json.Num(value))
+                            ? Map.of("start_ts", new JsonNumber(value))
                             : Cancellation.orElse(() -> Json.parse(value), null));
         }
         return records;

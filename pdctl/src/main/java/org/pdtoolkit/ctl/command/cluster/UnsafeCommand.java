@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -116,7 +117,7 @@ public final class UnsafeCommand {
         } else {
             List<Object> stores = new ArrayList<>();
             for (String id : words.get(0).split(",", -1)) {
-                stores.add(new Json.Num(Ids.decimal(id.strip(), "store id", EXAMPLE)));
+                stores.add(new JsonNumber(Ids.decimal(id.strip(), "store id", EXAMPLE)));
             }
             body.put("stores", stores);
         }
@@ -151,7 +152,7 @@ public final class UnsafeCommand {
                             + " duration such as 10m",
                     "for example: " + EXAMPLE + " --" + name + " 300");
         }
-        body.put(name, new Json.Num(seconds));
+        body.put(name, new JsonNumber(seconds));
     }
 
     private static void show(Invocation call) {

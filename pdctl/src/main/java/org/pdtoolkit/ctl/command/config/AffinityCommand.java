@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
 import org.pdtoolkit.ctl.cli.Confirmation;
@@ -115,16 +116,16 @@ final class AffinityCommand {
             throw CtlException.usage("leader is required", "for example: " + UPDATE);
         }
         String voters = call.option("--voters") == null ? "" : call.option("--voters");
-        List<Json.Num> stores =
+        List<JsonNumber> stores =
                 Arrays.stream(voters.split(","))
                         .filter(text -> !text.isBlank())
-                        .map(text -> Json.unsigned(store(text, "--voters")))
+                        .map(text -> JsonNumber.unsigned(store(text, "--voters")))
                         .toList();
         if (stores.isEmpty()) {
             throw CtlException.usage("voters is required", "for example: " + UPDATE);
         }
         Map<String, Object> body = new LinkedHashMap<>();
-        body.put("leader_store_id", Json.unsigned(leader));
+        body.put("leader_store_id", JsonNumber.unsigned(leader));
         body.put("voter_store_ids", stores);
         Request request =
                 new Request(

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.Arguments;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -82,7 +83,7 @@ final class ConfigChange {
 
     /** Changes a setting to a JSON value, which error messages quote as {@code text}. */
     static void set(Invocation call, String key, String text, Object value) {
-        if (SettingValues.name(key).equals(REPLICAS) && value instanceof Json.Num wanted) {
+        if (SettingValues.name(key).equals(REPLICAS) && value instanceof JsonNumber wanted) {
             warnIfFewerReplicas(call, wanted);
         }
         try {
@@ -131,14 +132,14 @@ final class ConfigChange {
                 : e.withHint("did you mean '" + meant + "'?");
     }
 
-    private static void warnIfFewerReplicas(Invocation call, Json.Num wanted) {
+    private static void warnIfFewerReplicas(Invocation call, JsonNumber wanted) {
         if (Json.field(
                                 call.client()
                                         .json(
                                                 "get the configuration",
                                                 "/pd/api/v1/config/replicate"),
                                 REPLICAS)
-                        instanceof Json.Num now
+                        instanceof JsonNumber now
                 && Double.parseDouble(wanted.text()) < Double.parseDouble(now.text())) {
             call.note(
                     "lowering max-replicas (currently "

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
@@ -75,7 +76,7 @@ final class LiveSettings {
         settings.put(Setting.REJECT_LEADER_LABELS.path(), rejectLeader());
         if (value(Setting.MAX_MERGE_REGION_KEYS) != null
                 && value(Setting.MAX_MERGE_REGION_KEYS).equals(derivedMergeKeys())) {
-            settings.put(Setting.MAX_MERGE_REGION_KEYS.path(), new Json.Num("0"));
+            settings.put(Setting.MAX_MERGE_REGION_KEYS.path(), new JsonNumber("0"));
         }
     }
 
@@ -113,8 +114,8 @@ final class LiveSettings {
 
     /** Returns the value that PD shows for max-merge-region-keys if that is 0. */
     Object derivedMergeKeys() {
-        return value(Setting.MAX_MERGE_REGION_SIZE) instanceof Json.Num size
-                ? new Json.Num(
+        return value(Setting.MAX_MERGE_REGION_SIZE) instanceof JsonNumber size
+                ? new JsonNumber(
                         new BigDecimal(size.text())
                                 .multiply(BigDecimal.valueOf(KEYS_PER_MIB))
                                 .toPlainString())

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.Json;
@@ -79,7 +80,7 @@ final class PlacementChanges {
     /** Returns the settings on which rules depend. */
     static Settings replication(Function<Setting, Object> values) {
         Settings result = Settings.DEFAULTS;
-        if (values.apply(Setting.MAX_REPLICAS) instanceof Json.Num count) {
+        if (values.apply(Setting.MAX_REPLICAS) instanceof JsonNumber count) {
             result = result.with(Setting.MAX_REPLICAS, Long.parseLong(count.text()));
         }
         for (Setting setting :
@@ -197,7 +198,7 @@ final class PlacementChanges {
             // An export leaves out these fields, so adding one of them must not clear the others.
             boolean own = fields.containsKey("count") && defaultRule(current) != null;
             Rule model = own ? defaultRule(current) : RuleSet.defaultRule(wanted);
-            fields.putIfAbsent("count", new Json.Num(Integer.toString(model.count())));
+            fields.putIfAbsent("count", new JsonNumber(Integer.toString(model.count())));
             fields.putIfAbsent("location_labels", model.locationLabels());
             fields.putIfAbsent("isolation_level", model.isolationLevel());
         }

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.Confirmation;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -35,7 +36,7 @@ final class RuleChanges {
                     "delete_by_id_prefix");
 
     /** The values that PD treats like an absent field. */
-    private static final Set<Object> DEFAULTS = Set.of("", false, new Json.Num("0"), List.of());
+    private static final Set<Object> DEFAULTS = Set.of("", false, new JsonNumber("0"), List.of());
 
     /** A rule, or the settings of a group if {@code rule} is null. */
     private record Key(String group, String rule) {

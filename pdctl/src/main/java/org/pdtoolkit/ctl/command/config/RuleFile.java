@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.JsonFile;
 import org.pdtoolkit.ctl.cli.YamlFile;
@@ -284,7 +285,7 @@ final class RuleFile {
                 switch (type) {
                     case STRING -> content instanceof String;
                     case INTEGER ->
-                            content instanceof Json.Num number
+                            content instanceof JsonNumber number
                                     && number.text().matches("-?\\d{1,18}");
                     case BOOLEAN -> content instanceof Boolean;
                     case STRINGS, CONSTRAINTS, RULES -> content instanceof List<?>;

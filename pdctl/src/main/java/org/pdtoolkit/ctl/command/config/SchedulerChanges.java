@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
 import org.pdtoolkit.schedule.scheduler.SchedulerRequestException;
@@ -118,9 +118,9 @@ final class SchedulerChanges {
             return;
         }
         Object plain = json;
-        if (json instanceof Json.Num number && number.text().matches("-?\\d{1,18}")) {
+        if (json instanceof JsonNumber number && number.text().matches("-?\\d{1,18}")) {
             plain = Long.valueOf(number.text());
-        } else if (json instanceof Json.Num number) {
+        } else if (json instanceof JsonNumber number) {
             plain = Double.valueOf(number.text());
         }
         try {

@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.client.CtlException;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
 import org.pdtoolkit.schedule.option.Setting;
@@ -157,7 +157,7 @@ final class SettingChanges {
     /** PD shows a max-merge-region-keys of 0 as a multiple of max-merge-region-size. */
     private void compareMergeKeys() {
         Setting keys = Setting.MAX_MERGE_REGION_KEYS;
-        if (!names(keys) || !new Json.Num("0").equals(live.value(keys))) {
+        if (!names(keys) || !new JsonNumber("0").equals(live.value(keys))) {
             return;
         }
         if (!changes(Setting.MAX_MERGE_REGION_SIZE)
@@ -170,7 +170,7 @@ final class SettingChanges {
         Object value = named.get(path);
         Setting setting = Setting.of(path).orElse(null);
         String expected = "";
-        if (value instanceof Json.Num number) {
+        if (value instanceof JsonNumber number) {
             double given = Double.parseDouble(number.text());
             List<Double> range = setting == null ? null : RANGES.get(setting);
             if (range != null && (given < range.get(0) || given > range.get(1))) {

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -144,7 +145,7 @@ final class SettingValues {
         String expected;
         if (now instanceof Boolean || "true".equals(now) || "false".equals(now)) {
             expected = "true or false";
-        } else if (now instanceof Json.Num) {
+        } else if (now instanceof JsonNumber) {
             boolean whole = cause.is(Reason.WHOLE_NUMBER_EXPECTED);
             expected =
                     isInMib(setting.path())

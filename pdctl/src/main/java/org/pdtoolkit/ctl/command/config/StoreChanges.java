@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.command.config.LiveSettings.Store;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Change;
 import org.pdtoolkit.ctl.command.config.SettingsPlan.Stage;
@@ -267,7 +267,7 @@ final class StoreChanges {
     private Change number(Store store, String key, Map<String, Located> fields) {
         Located source = fields.get(key);
         Object current = store.numbers().get(key);
-        if (!(file.typed(source, key, ValueType.NUMBER) instanceof Json.Num value)
+        if (!(file.typed(source, key, ValueType.NUMBER) instanceof JsonNumber value)
                 || value.equals(current)) {
             return null;
         }

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.schedule.option.Setting;
 import org.pdtoolkit.units.ByteSize;
@@ -46,7 +47,7 @@ enum ValueType {
         Setting.Kind kind = Setting.of(path).map(Setting::kind).orElse(null);
         if (current == null || current instanceof List<?> || kind == Setting.Kind.WORDS) {
             return LIST;
-        } else if (current instanceof Json.Num) {
+        } else if (current instanceof JsonNumber) {
             return SettingValues.isInMib(path) ? MIB : kind == Setting.Kind.COUNT ? COUNT : NUMBER;
         } else if (current.toString().matches("true|false")) {
             return SWITCH;
@@ -93,24 +94,24 @@ enum ValueType {
         }
     }
 
-    private static Json.Num number(String word) {
+    private static JsonNumber number(String word) {
         if (!word.matches("[+-]?[\\d_.]{1,40}(e[+-]?\\d{1,2})?")) {
             return null;
         }
         BigDecimal number = new BigDecimal(word.replace("_", "")).stripTrailingZeros();
         // PD stores a fraction as a double.
         BigDecimal stored = number.scale() > 0 ? BigDecimal.valueOf(number.doubleValue()) : number;
-        return new Json.Num(stored.stripTrailingZeros().toPlainString());
+        return new JsonNumber(stored.stripTrailingZeros().toPlainString());
     }
 
-    private static Json.Num whole(String word, String sign) {
-        Json.Num number = number(word);
+    private static JsonNumber whole(String word, String sign) {
+        JsonNumber number = number(word);
         return number != null && number.text().matches(sign + "\\d{1,18}") ? number : null;
     }
 
-    private static Json.Num mebibytes(String word) {
+    private static JsonNumber mebibytes(String word) {
         long bytes = ByteSize.parse(word);
-        return bytes % MEBIBYTE == 0 ? new Json.Num(Long.toString(bytes / MEBIBYTE)) : null;
+        return bytes % MEBIBYTE == 0 ? new JsonNumber(Long.toString(bytes / MEBIBYTE)) : null;
     }
 
     /** Returns a duration in Go's syntax, without the zero minutes and seconds at its end. */

@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.gc;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -78,15 +79,15 @@ public final class GcStateCommand {
     private static Map<String, Object> json(String idField, GcStates.State state) {
         Map<String, Object> tree = new LinkedHashMap<>(Map.of(idField, state.keyspace()));
         tree.put("is_keyspace_level_gc", state.ownGc());
-        tree.put("txn_safe_point", Json.unsigned(state.txn()));
-        tree.put("gc_safe_point", Json.unsigned(state.gc()));
+        tree.put("txn_safe_point", JsonNumber.unsigned(state.txn()));
+        tree.put("gc_safe_point", JsonNumber.unsigned(state.gc()));
         tree.put("gc_barriers", state.barriers().stream().map(GcStateCommand::json).toList());
         return tree;
     }
 
     private static Map<String, Object> json(GcStates.Barrier barrier) {
         Map<String, Object> tree = new LinkedHashMap<>(Map.of("barrier_id", barrier.id()));
-        tree.put("barrier_ts", Json.unsigned(barrier.ts()));
+        tree.put("barrier_ts", JsonNumber.unsigned(barrier.ts()));
         tree.put("ttl_seconds", barrier.ttlSeconds());
         return tree;
     }

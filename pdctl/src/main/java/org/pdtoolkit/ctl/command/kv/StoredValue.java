@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.ctl.cli.Resources;
 import org.pdtoolkit.ctl.client.CtlException;
@@ -111,8 +112,8 @@ record StoredValue(String type, Object value, String expected) {
         };
     }
 
-    static Json.Num unsigned(long value) {
-        return new Json.Num(Long.toUnsignedString(value));
+    static JsonNumber unsigned(long value) {
+        return new JsonNumber(Long.toUnsignedString(value));
     }
 
     private static long u64(Bytes value) {

@@ -8,8 +8,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.NamedView;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.OperatorText;
 import org.pdtoolkit.ctl.render.Colors;
 import org.pdtoolkit.ctl.render.Screen;
@@ -56,7 +56,7 @@ record Event(Instant at, String kind, String subject, String text) implements Ta
 
     @Override
     public Object tree() {
-        Json.Num id = subject.matches("\\d+") ? new Json.Num(subject) : null;
+        JsonNumber id = subject.matches("\\d+") ? new JsonNumber(subject) : null;
         boolean member = (kind.equals("member") || kind.equals("leader")) && !subject.isEmpty();
         Map<String, Object> tree = new LinkedHashMap<>();
         tree.put("time", at.truncatedTo(ChronoUnit.MILLIS).toString());

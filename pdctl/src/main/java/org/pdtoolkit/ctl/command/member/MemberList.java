@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -46,7 +47,7 @@ record MemberList(PdClient client, MemberView view) implements TableView {
             boolean unhealthy = known.isUnhealthy(member.id());
             Map<String, Object> record = new LinkedHashMap<>();
             record.put("name", member.name());
-            record.put("member_id", new Json.Num(member.id()));
+            record.put("member_id", new JsonNumber(member.id()));
             record.put(
                     "is_leader", !member.name().isEmpty() && member.name().equals(list.leader()));
             record.put(

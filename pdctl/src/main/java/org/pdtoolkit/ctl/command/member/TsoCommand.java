@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TimeZone;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.GrpcDryRun;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.cli.TimeOptions;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
 import org.pdtoolkit.ctl.model.LeaderRpc;
 import org.pdtoolkit.ctl.render.TableView;
@@ -179,7 +179,7 @@ public final class TsoCommand {
         @Override
         public Object tree() {
             Map<String, Object> tree = new LinkedHashMap<>();
-            tree.put("tso", new Json.Num(Long.toUnsignedString(ts)));
+            tree.put("tso", new JsonNumber(Long.toUnsignedString(ts)));
             tree.put("hex", "0x" + Long.toHexString(ts));
             tree.put("physical_ms", physicalMillis());
             tree.put("logical", logical());

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.ProtoMessage;
@@ -54,16 +55,16 @@ final class ClusterRecord {
 
     static boolean isRecord(Object tree) {
         return Stream.of(CLUSTER_ID, TIMESTAMP, ID)
-                        .allMatch(name -> Json.field(tree, name) instanceof Json.Num)
+                        .allMatch(name -> Json.field(tree, name) instanceof JsonNumber)
                 && Json.field(tree, SETTINGS) instanceof Map
                 && Json.field(tree, SAFE_POINTS) instanceof Map<?, ?> points
                 && points.values().stream()
-                        .allMatch(point -> Json.field(point, "safe_point") instanceof Json.Num);
+                        .allMatch(point -> Json.field(point, "safe_point") instanceof JsonNumber);
     }
 
     static Map<String, Object> read(LiveCluster cluster) {
         Map<String, Object> record = new LinkedHashMap<>();
-        record.put(CLUSTER_ID, new Json.Num(cluster.id()));
+        record.put(CLUSTER_ID, new JsonNumber(cluster.id()));
         List<?> members = Fields.list(cluster.get(API + "members"), "members");
         record.put(
                 MEMBERS,
@@ -94,10 +95,10 @@ final class ClusterRecord {
                 LeaderRpc.call(cluster.client(), "get a timestamp", "Tso", request).message(3);
         record.put(
                 TIMESTAMP,
-                Json.unsigned(timestamp.number(1) << LOGICAL_BITS | timestamp.number(2)));
+                JsonNumber.unsigned(timestamp.number(1) << LOGICAL_BITS | timestamp.number(2)));
         ProtoMessage id =
                 LeaderRpc.call(cluster.client(), "allocate an id", "AllocID", new ProtoMessage());
-        record.put(ID, Json.unsigned(id.number(2)));
+        record.put(ID, JsonNumber.unsigned(id.number(2)));
         return record;
     }
 
@@ -212,11 +213,11 @@ final class ClusterRecord {
         Map<String, Object> points = new TreeMap<>();
         for (SafePoints.Service service : all.services()) {
             Map<String, Object> point = new LinkedHashMap<>();
-            point.put("safe_point", Json.unsigned(service.ts()));
-            point.put("expired_at", Json.unsigned(service.expiredAt()));
+            point.put("safe_point", JsonNumber.unsigned(service.ts()));
+            point.put("expired_at", JsonNumber.unsigned(service.expiredAt()));
             points.put("service " + service.id(), point);
         }
-        points.put("GC", Map.of("safe_point", Json.unsigned(all.gc())));
+        points.put("GC", Map.of("safe_point", JsonNumber.unsigned(all.gc())));
         return points;
     }
 

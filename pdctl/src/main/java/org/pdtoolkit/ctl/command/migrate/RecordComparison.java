@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.CheckReport;
 import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.Fields;
@@ -113,7 +114,7 @@ final class RecordComparison {
                     .filter(point -> Json.field(point, "expired_at") != null)
                     .map(point -> Fields.unsigned(point, "safe_point"))
                     .min(Long::compareUnsigned)
-                    .map(lowest -> Map.of("safe_point", Json.unsigned(lowest)))
+                    .map(lowest -> Map.of("safe_point", JsonNumber.unsigned(lowest)))
                     .ifPresent(lowest -> items.replace("service gc_worker", lowest));
         }
         return items;
@@ -242,7 +243,7 @@ final class RecordComparison {
             return fields.isEmpty() ? null : fields;
         } else if (value instanceof List<?> list) {
             return list.isEmpty() ? null : list.stream().map(RecordComparison::canonical).toList();
-        } else if (value instanceof Json.Num number) {
+        } else if (value instanceof JsonNumber number) {
             BigDecimal decimal = new BigDecimal(number.text());
             return decimal.signum() == 0 ? null : decimal.stripTrailingZeros();
         }

@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.model.MemberIdentity.History;
 import org.pdtoolkit.ctl.model.ServerProgram;
 import org.pdtoolkit.ctl.render.Colors;
@@ -325,8 +325,8 @@ public final class Plan implements View {
         tree.put("learner", node.learner());
         tree.put("state", node.state());
         if (node.log() != null && node.log().exact()) {
-            tree.put("last_log_term", new Json.Num(Long.toString(node.log().lastTerm())));
-            tree.put("last_log_index", new Json.Num(Long.toString(node.log().lastIndex())));
+            tree.put("last_log_term", new JsonNumber(Long.toString(node.log().lastTerm())));
+            tree.put("last_log_index", new JsonNumber(Long.toString(node.log().lastIndex())));
         }
         tree.put("address", node.address());
         tree.put("problem", node.problem());

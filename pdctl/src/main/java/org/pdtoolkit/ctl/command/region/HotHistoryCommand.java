@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Ids;
 import org.pdtoolkit.ctl.cli.Invocation;
@@ -192,7 +193,7 @@ final class HotHistoryCommand {
         List<Object> ids = new ArrayList<>();
         for (String id : value.split(",", -1)) {
             String what = field.replace("_ids", " id");
-            ids.add(new Json.Num(Ids.decimal(id, what, EXAMPLE + " region_id 1,2")));
+            ids.add(new JsonNumber(Ids.decimal(id, what, EXAMPLE + " region_id 1,2")));
         }
         return ids;
     }

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.CompletionSource;
@@ -211,9 +212,9 @@ public final class OperatorCommand {
         return OperatorText.rows(latest).stream().anyMatch(row -> row.get(2).startsWith("cancel"));
     }
 
-    private static Json.Num id(String text, String field) {
+    private static JsonNumber id(String text, String field) {
         String what = field.contains("store") ? "store id" : "region id";
-        return new Json.Num(Ids.decimal(text, what, "pdctl operator add transfer-leader 2 3"));
+        return new JsonNumber(Ids.decimal(text, what, "pdctl operator add transfer-leader 2 3"));
     }
 
     private static CommandNode transferRegion() {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.ClosestMatch;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -211,8 +212,8 @@ public final class SchedulerCommand {
         }
     }
 
-    private static Json.Num storeId(String text) {
-        return new Json.Num(Ids.decimal(text, "store id", "pdctl scheduler add " + EVICT + " 1"));
+    private static JsonNumber storeId(String text) {
+        return new JsonNumber(Ids.decimal(text, "store id", "pdctl scheduler add " + EVICT + " 1"));
     }
 
     private static void addShuffleHot(Invocation call) {
@@ -273,19 +274,19 @@ public final class SchedulerCommand {
         delay(call, seconds);
     }
 
-    private static Json.Num limit(String text) {
+    private static JsonNumber limit(String text) {
         if (!text.matches(POSITIVE)) {
             throw CtlException.usage(
                     "'" + text + "' is not a valid limit; expected a positive integer",
                     "for example: pdctl scheduler add shuffle-hot-region-scheduler 2");
         }
-        return new Json.Num(text);
+        return new JsonNumber(text);
     }
 
     private static void delay(Invocation call, String seconds) {
         String path = SCHEDULERS + "/" + ApiCommands.segment(call.argument(0));
         WriteResults.post(
-                call, "pause the scheduler", path, Map.of("delay", new Json.Num(seconds)));
+                call, "pause the scheduler", path, Map.of("delay", new JsonNumber(seconds)));
     }
 
     private static CommandNode config() {
@@ -430,6 +431,6 @@ public final class SchedulerCommand {
         boolean numeric =
                 (text.equals("0") || text.equals("1"))
                         && !key.matches("(enable|disable|strict)-.*|disabled?");
-        return numeric ? new Json.Num(text) : Values.booleanOrOther(text);
+        return numeric ? new JsonNumber(text) : Values.booleanOrOther(text);
     }
 }

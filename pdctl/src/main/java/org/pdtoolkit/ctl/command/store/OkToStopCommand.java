@@ -3,6 +3,7 @@ package org.pdtoolkit.ctl.command.store;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.pdtoolkit.api.OutageApi;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.Invocation;
 import org.pdtoolkit.ctl.client.Cancellation;
@@ -175,7 +176,7 @@ final class OkToStopCommand {
 
         @Override
         public Object tree() {
-            return Json.parse(Json.compact(verdict.json()));
+            return Json.tree(OutageApi.Verdict.of(verdict));
         }
 
         @Override

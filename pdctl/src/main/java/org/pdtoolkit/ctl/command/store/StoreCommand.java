@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.Arguments;
 import org.pdtoolkit.ctl.cli.CommandNode;
@@ -362,8 +363,8 @@ public final class StoreCommand {
         WriteResults.post(call, "set the weight", STORE + id(call.argument(0)) + "/weight", body);
     }
 
-    private static Json.Num weight(String text) {
-        if (Values.numberOrText(text) instanceof Json.Num number
+    private static JsonNumber weight(String text) {
+        if (Values.numberOrText(text) instanceof JsonNumber number
                 && !number.text().startsWith("-")) {
             return number;
         }

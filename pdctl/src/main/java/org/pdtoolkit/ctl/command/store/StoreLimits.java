@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.cli.ApiCommands;
 import org.pdtoolkit.ctl.cli.CommandNode;
 import org.pdtoolkit.ctl.cli.DependentValues;
@@ -15,7 +16,6 @@ import org.pdtoolkit.ctl.cli.Values;
 import org.pdtoolkit.ctl.cli.WriteResults;
 import org.pdtoolkit.ctl.client.CtlException;
 import org.pdtoolkit.ctl.client.ExitCode;
-import org.pdtoolkit.ctl.client.Json;
 import org.pdtoolkit.ctl.client.Reason;
 import org.pdtoolkit.ctl.model.StoreStatus;
 
@@ -95,7 +95,7 @@ final class StoreLimits {
                     call, "get the store limits", LIMITS + query, HotspotTables::fromStoreToMetric);
             return;
         }
-        Json.Num rate = rate(words.removeLast());
+        JsonNumber rate = rate(words.removeLast());
         String whom = words.remove(0);
         Map<String, Object> body = new TreeMap<>();
         body.put("rate", rate);
@@ -152,11 +152,11 @@ final class StoreLimits {
     }
 
     private static boolean isNumber(String text) {
-        return Values.numberOrText(text) instanceof Json.Num;
+        return Values.numberOrText(text) instanceof JsonNumber;
     }
 
-    private static Json.Num rate(String text) {
-        if (Values.numberOrText(text) instanceof Json.Num rate
+    private static JsonNumber rate(String text) {
+        if (Values.numberOrText(text) instanceof JsonNumber rate
                 && Double.parseDouble(rate.text()) > 0) {
             return rate;
         }

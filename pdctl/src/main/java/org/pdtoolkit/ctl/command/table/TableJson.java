@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
-import org.pdtoolkit.ctl.client.Json;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.ctl.model.StoreStatus;
 import org.pdtoolkit.ctl.tidb.TableInfo;
 import org.pdtoolkit.schedule.region.Region;
@@ -131,8 +131,8 @@ final class TableJson {
                         .toList());
     }
 
-    private static Json.Num id(Region region) {
-        return new Json.Num(Long.toUnsignedString(region.id()));
+    private static JsonNumber id(Region region) {
+        return new JsonNumber(Long.toUnsignedString(region.id()));
     }
 
     private static <K, V> List<Object> list(Map<K, V> items, BiFunction<K, V, Object> json) {

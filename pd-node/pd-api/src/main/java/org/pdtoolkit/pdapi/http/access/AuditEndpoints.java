@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.AuditApi;
 import org.pdtoolkit.cluster.access.AuditStore;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -12,12 +13,10 @@ import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
-import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.pdapi.http.V2Api;
 
 /** Serves the audit log. PD does not have this endpoint. */
 public final class AuditEndpoints implements HttpEndpoints {
-    private static final String PATH = PdApi.V1 + "/audit";
     private static final int DEFAULT_LIMIT = 20;
 
     private final AuditStore store;
@@ -28,7 +27,7 @@ public final class AuditEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", PATH, this::records);
+        router.add(AuditApi.RECORDS, this::records);
     }
 
     private CompletionStage<HttpReply> records(HttpCall call, List<String> variables) {

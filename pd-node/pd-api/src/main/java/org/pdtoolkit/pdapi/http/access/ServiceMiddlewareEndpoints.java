@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.AuditApi;
 import org.pdtoolkit.cluster.access.RateLimit;
 import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig;
 import org.pdtoolkit.cluster.access.ServiceMiddlewareConfig.Section;
@@ -82,12 +83,11 @@ public final class ServiceMiddlewareEndpoints implements HttpEndpoints {
         router.withFilter((call, path, endpoint) -> guarded(router, call, path, endpoint));
         new ClusterRoutes(router, cluster)
                 .addUnchecked(
-                        "GET",
-                        ROOT,
+                        AuditApi.MIDDLEWARE,
                         (call, v) -> V2Api.done(HttpResponses.tree(200, guard.settings().toJson())))
-                .addUnchecked("POST", ROOT, this::configure)
-                .addUnchecked("POST", ROOT + "/rate-limit", this::limit)
-                .addUnchecked("POST", ROOT + "/grpc-rate-limit", this::limitGrpc);
+                .addUnchecked(AuditApi.SET_MIDDLEWARE, this::configure)
+                .addUnchecked(AuditApi.SET_RATE_LIMIT, this::limit)
+                .addUnchecked(AuditApi.SET_GRPC_RATE_LIMIT, this::limitGrpc);
     }
 
     private CompletionStage<HttpReply> guarded(

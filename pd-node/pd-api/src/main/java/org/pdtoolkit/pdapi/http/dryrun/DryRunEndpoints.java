@@ -11,6 +11,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.AdminApi;
+import org.pdtoolkit.api.DryRunApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.dryrun.DryRun;
 import org.pdtoolkit.cluster.dryrun.Effect;
@@ -72,7 +75,7 @@ public final class DryRunEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, bootstrap).addUnchecked("GET", "/dry-run", this::handle);
+        new ClusterRoutes(router, bootstrap).addUnchecked(DryRunApi.DRY_RUN, this::handle);
     }
 
     private CompletionStage<HttpReply> handle(HttpCall outer, List<String> variables) {
@@ -156,22 +159,18 @@ public final class DryRunEndpoints implements HttpEndpoints {
         // DryRun cannot intercept. The first matching route wins, so they are never reached.
         new ClusterRoutes(router, bootstrap)
                 .addUnchecked(
-                        "POST",
-                        "/operators",
+                        SchedulingApi.ADD_OPERATOR,
                         (call, v) ->
                                 ok(run.addOperator(OperatorBodies.parse(JsonBody.object(call)))))
                 .addUnchecked(
-                        "DELETE",
-                        "/operators/{region}",
+                        SchedulingApi.CANCEL_OPERATOR,
                         (call, v) -> ok(run.cancelOperator(GoNumbers.parseId(v.get(0)))))
                 .addUnchecked(
-                        "POST",
-                        "/schedulers/{name}",
+                        SchedulingApi.PAUSE_SCHEDULER,
                         (call, v) ->
                                 ok(run.pauseScheduler(v.get(0), SchedulerEndpoints.delay(call))))
                 .add(
-                        "POST",
-                        RecoveryEndpoints.PATH,
+                        AdminApi.REMOVE_FAILED_STORES,
                         (call, v) -> ok(run.startRecovery(RecoveryEndpoints.request(call))));
         endpoints.apply(run).forEach(group -> group.addTo(router));
         return router;

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
+import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.kv.KeyRange;
 import org.pdtoolkit.kv.KeyValue;
@@ -23,7 +24,6 @@ import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
-import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.pdapi.http.V2Api;
 import org.pdtoolkit.placement.keys.KeyPath;
 
@@ -50,7 +50,7 @@ public final class ComponentEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", PdApi.V1 + "/component-records", (call, variables) -> list(call));
+        router.add(GcApi.COMPONENTS, (call, variables) -> list(call));
     }
 
     private CompletionStage<HttpReply> list(HttpCall call) {

@@ -1,11 +1,9 @@
 package org.pdtoolkit.pdapi.http.gc;
 
-import java.math.BigInteger;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.cluster.gc.FutureTimestamps;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -18,7 +16,6 @@ import org.pdtoolkit.placement.PdCluster;
 
 /** Lists and corrects the stored timestamps that are ahead of the TSO. */
 public final class FutureTimestampEndpoints implements HttpEndpoints {
-    private static final String PATH = "/gc/future-timestamps";
 
     private final PdCluster cluster;
     private final FutureTimestamps timestamps;
@@ -31,27 +28,27 @@ public final class FutureTimestampEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, cluster)
-                .add("GET", PATH, this::list)
-                .add("DELETE", PATH, this::correct);
+                .add(GcApi.FUTURE_TIMESTAMPS, this::list)
+                .add(GcApi.CORRECT_TIMESTAMPS, this::correct);
     }
 
     private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
-        return timestamps.list().thenApply(found -> HttpResponses.tree(200, json(found)));
+        return timestamps
+                .list()
+                .thenApply(found ->
+                        HttpResponses.ok(
+                                new GcApi.FutureValues(
+                                        found.current(),
+                                        found.values().stream()
+                                                .map(FutureTimestampEndpoints::describe)
+                                                .toList())));
     }
 
-    private static Map<String, Object> json(FutureTimestamps.Listing found) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("current", found.current());
-        json.put("values", found.values().stream().map(FutureTimestampEndpoints::json).toList());
-        return json;
-    }
-
-    private static Map<String, Object> json(FutureTimestamps.Value value) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("kind", value.kind().name().toLowerCase(Locale.ROOT));
-        json.put("keyspace_id", value.keyspaceId());
-        json.put("timestamp", new BigInteger(Long.toUnsignedString(value.timestamp())));
-        return json;
+    private static GcApi.FutureValue describe(FutureTimestamps.Value value) {
+        return new GcApi.FutureValue(
+                value.kind().name().toLowerCase(Locale.ROOT),
+                value.keyspaceId(),
+                value.timestamp());
     }
 
     private CompletionStage<HttpReply> correct(HttpCall call, List<String> variables) {

@@ -1,12 +1,9 @@
 package org.pdtoolkit.pdapi.http.gc;
 
-import java.math.BigInteger;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.GcApi;
 import org.pdtoolkit.cluster.gc.GcHolds;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -19,7 +16,6 @@ import org.pdtoolkit.placement.PdCluster;
 
 /** Shows and ends the hold of the GC safe point after a restore or force-new-cluster. */
 public final class GcHoldEndpoints implements HttpEndpoints {
-    private static final String PATH = "/gc/hold";
 
     private final PdCluster cluster;
     private final GcHolds holds;
@@ -32,31 +28,28 @@ public final class GcHoldEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, cluster)
-                .add("GET", PATH, this::show)
-                .add("DELETE", PATH, this::release);
+                .add(GcApi.HOLD, this::show)
+                .add(GcApi.END_HOLD, this::release);
     }
 
     private CompletionStage<HttpReply> show(HttpCall call, List<String> variables) {
-        return holds.status().thenApply(status -> HttpResponses.tree(200, json(status)));
+        return holds.status()
+                .thenApply(status ->
+                        HttpResponses.ok(
+                                status.map(GcHoldEndpoints::describe)
+                                        .orElse(
+                                                new GcApi.Hold(
+                                                        false, "", null, null, null, null))));
     }
 
-    private static Map<String, Object> json(Optional<GcHolds.Status> held) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("held", held.isPresent());
-        held.ifPresent(status -> {
-            json.put("cause", status.hold().cause());
-            json.put("since", Instant.ofEpochMilli(status.hold().sinceMillis()).toString());
-            json.put("ends_at_safe_point", unsigned(status.hold().endsAt()));
-            json.put("keyspaces", status.keyspaces());
-            json.put(
-                    "stores_not_restarted",
-                    status.notRestarted().stream().map(GcHoldEndpoints::unsigned).toList());
-        });
-        return json;
-    }
-
-    private static BigInteger unsigned(long value) {
-        return new BigInteger(Long.toUnsignedString(value));
+    private static GcApi.Hold describe(GcHolds.Status status) {
+        return new GcApi.Hold(
+                true,
+                status.hold().cause(),
+                Instant.ofEpochMilli(status.hold().sinceMillis()),
+                status.hold().endsAt(),
+                status.keyspaces(),
+                status.notRestarted());
     }
 
     private CompletionStage<HttpReply> release(HttpCall call, List<String> variables) {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.history.EventFilter;
 import org.pdtoolkit.cluster.history.EventKind;
@@ -81,7 +82,7 @@ public final class EventEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, () -> true).addUnchecked("GET", "/history/events", this::events);
+        new ClusterRoutes(router, () -> true).addUnchecked(HistoryApi.EVENTS, this::events);
     }
 
     private CompletionStage<HttpReply> events(HttpCall call, List<String> variables) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.heat.HeatHistory;
 import org.pdtoolkit.net.port.HttpCall;
@@ -61,7 +62,7 @@ public final class HeatEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, () -> true).addUnchecked("GET", "/history/heat", this::heat);
+        new ClusterRoutes(router, () -> true).addUnchecked(HistoryApi.HEAT, this::heat);
     }
 
     private CompletionStage<HttpReply> heat(HttpCall call, List<String> variables) {

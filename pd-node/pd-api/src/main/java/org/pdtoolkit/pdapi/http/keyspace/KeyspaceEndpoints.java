@@ -1,7 +1,5 @@
 package org.pdtoolkit.pdapi.http.keyspace;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -10,10 +8,10 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.KeyspaceApi;
 import org.pdtoolkit.cluster.keyspace.Keyspaces;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
@@ -47,22 +45,15 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("POST", KEYSPACES, V2Api.requireBootstrapped(cluster, this::create))
+        router.add(KeyspaceApi.CREATE, V2Api.requireBootstrapped(cluster, this::create))
                 .add(
-                        "POST",
-                        KEYSPACES + "/id",
+                        KeyspaceApi.CREATE_WITH_ID,
                         V2Api.requireBootstrapped(cluster, this::createWithId))
-                .add("GET", KEYSPACES, V2Api.requireRecords(cluster, this::list))
-                .add("GET", KEYSPACES + "/id/{id}", V2Api.requireRecords(cluster, this::byId))
-                .add("GET", KEYSPACES + "/{name}", V2Api.requireRecords(cluster, this::named))
-                .add(
-                        "PATCH",
-                        KEYSPACES + "/{name}/config",
-                        V2Api.requireBootstrapped(cluster, this::configure))
-                .add(
-                        "PUT",
-                        KEYSPACES + "/{name}/state",
-                        V2Api.requireBootstrapped(cluster, this::move));
+                .add(KeyspaceApi.KEYSPACES, V2Api.requireRecords(cluster, this::list))
+                .add(KeyspaceApi.BY_ID, V2Api.requireRecords(cluster, this::byId))
+                .add(KeyspaceApi.BY_NAME, V2Api.requireRecords(cluster, this::named))
+                .add(KeyspaceApi.SET_CONFIG, V2Api.requireBootstrapped(cluster, this::configure))
+                .add(KeyspaceApi.SET_STATE, V2Api.requireBootstrapped(cluster, this::move));
     }
 
     private CompletionStage<HttpReply> create(HttpCall call, List<String> variables) {
@@ -105,20 +96,12 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
         List<KeyspaceMeta> page = more ? found.subList(0, asked - 1) : found;
         String next = more ? Integer.toString(found.get(asked - 1).getId()) : "";
         return V2Api.done(
-                V2Api.json(json -> {
-                    json.writeStartObject();
-                    if (found.isEmpty()) {
-                        json.writeNullField("keyspaces");
-                    } else {
-                        json.writeArrayFieldStart("keyspaces");
-                        for (KeyspaceMeta keyspace : page) {
-                            write(json, keyspace);
-                        }
-                        json.writeEndArray();
-                    }
-                    json.writeStringField("next_page_token", next);
-                    json.writeEndObject();
-                }));
+                V2Api.ok(
+                        new KeyspaceApi.Keyspaces(
+                                found.isEmpty()
+                                        ? null
+                                        : page.stream().map(KeyspaceEndpoints::describe).toList(),
+                                next)));
     }
 
     /**
@@ -191,28 +174,16 @@ public final class KeyspaceEndpoints implements HttpEndpoints {
     }
 
     private static HttpReply response(KeyspaceMeta keyspace) {
-        return V2Api.json(json -> write(json, keyspace));
+        return V2Api.ok(describe(keyspace));
     }
 
-    private static void write(JsonGenerator json, KeyspaceMeta keyspace) throws IOException {
-        json.writeStartObject();
-        json.writeNumberField("id", Integer.toUnsignedLong(keyspace.getId()));
-        GoJson.optionalField(json, "name", keyspace.getName());
-        json.writeStringField("state", keyspace.getState().name());
-        if (keyspace.getCreatedAt() != 0) {
-            json.writeNumberField("created_at", keyspace.getCreatedAt());
-        }
-        if (keyspace.getStateChangedAt() != 0) {
-            json.writeNumberField("state_changed_at", keyspace.getStateChangedAt());
-        }
-        if (keyspace.getConfigCount() > 0) {
-            json.writeObjectFieldStart("config");
-            for (Map.Entry<String, String> setting :
-                    new TreeMap<>(keyspace.getConfigMap()).entrySet()) {
-                json.writeStringField(setting.getKey(), setting.getValue());
-            }
-            json.writeEndObject();
-        }
-        json.writeEndObject();
+    private static KeyspaceApi.Keyspace describe(KeyspaceMeta keyspace) {
+        return new KeyspaceApi.Keyspace(
+                Integer.toUnsignedLong(keyspace.getId()),
+                keyspace.getName(),
+                keyspace.getState().name(),
+                keyspace.getCreatedAt(),
+                keyspace.getStateChangedAt(),
+                new TreeMap<>(keyspace.getConfigMap()));
     }
 }

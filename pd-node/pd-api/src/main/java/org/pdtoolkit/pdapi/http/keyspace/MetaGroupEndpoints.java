@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.KeyspaceApi;
 import org.pdtoolkit.cluster.keyspace.Keyspaces;
-import org.pdtoolkit.cluster.keyspace.MetaServiceGroups;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -22,7 +22,6 @@ import org.pdtoolkit.wire.GroupErrors;
  * <p>Thread-safe and non-blocking.
  */
 public final class MetaGroupEndpoints implements HttpEndpoints {
-    private static final String GROUPS = Router.V2_ROOT + "/meta-service-groups";
     private static final String STATUS = "MetaServiceGroupStatusPatch";
 
     private final PdCluster cluster;
@@ -36,33 +35,25 @@ public final class MetaGroupEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         router.add(
-                        "GET",
-                        GROUPS,
+                        KeyspaceApi.META_GROUPS,
                         V2Api.requireBootstrapped(cluster, (call, v) -> V2Api.done(list())))
-                .add("PATCH", GROUPS, V2Api.requireBootstrapped(cluster, this::change))
+                .add(KeyspaceApi.SET_META_GROUPS, V2Api.requireBootstrapped(cluster, this::change))
                 .add(
-                        "PATCH",
-                        GROUPS + "/{id}/status",
+                        KeyspaceApi.SET_META_GROUP_STATUS,
                         V2Api.requireBootstrapped(cluster, this::status));
     }
 
     private HttpReply list() {
-        List<MetaServiceGroups.Group> groups = keyspaces.metaServiceGroups();
-        return V2Api.json(json -> {
-            json.writeStartArray();
-            for (MetaServiceGroups.Group group : groups) {
-                json.writeStartObject();
-                json.writeStringField("id", group.id());
-                json.writeStringField("addresses", group.addresses());
-                json.writeObjectFieldStart("status");
-                json.writeNumberField("assignment_count", group.keyspaces());
-                json.writeBooleanField("enabled", group.enabled());
-                json.writeEndObject();
-                json.writeNumberField("assigned_keyspaces", group.keyspaces());
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-        });
+        return V2Api.ok(
+                keyspaces.metaServiceGroups().stream()
+                        .map(group ->
+                                new KeyspaceApi.MetaGroup(
+                                        group.id(),
+                                        group.addresses(),
+                                        new KeyspaceApi.MetaGroupStatus(
+                                                group.keyspaces(), group.enabled()),
+                                        group.keyspaces()))
+                        .toList());
     }
 
     private CompletionStage<HttpReply> change(HttpCall call, List<String> variables) {

@@ -1,10 +1,9 @@
 package org.pdtoolkit.pdapi.http.maintenance;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.cluster.maintenance.MaintenanceTasks;
 import org.pdtoolkit.cluster.maintenance.MaintenanceTasks.Task;
 import org.pdtoolkit.net.port.HttpCall;
@@ -22,7 +21,6 @@ import org.pdtoolkit.pdapi.http.V2Api;
  * <p>Thread-safe and non-blocking.
  */
 public final class MaintenanceEndpoints implements HttpEndpoints {
-    private static final String ROOT = Router.V2_ROOT + "/maintenance";
     private static final String NONE_OF_TYPE = "No maintenance task is running for this type";
 
     private final MaintenanceTasks tasks;
@@ -33,34 +31,25 @@ public final class MaintenanceEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", ROOT, endpoint((call, variables) -> running()))
-                .add(
-                        "GET",
-                        ROOT + "/{type}",
-                        endpoint((call, variables) -> running(variables.get(0))))
-                .add("PUT", ROOT + "/{type}/{id}", endpoint(this::start))
-                .add("DELETE", ROOT + "/{type}/{id}", endpoint(this::end));
+        router.add(AdminApi.TASKS, endpoint((call, variables) -> running()))
+                .add(AdminApi.TASK, endpoint((call, variables) -> running(variables.get(0))))
+                .add(AdminApi.START_TASK, endpoint(this::start))
+                .add(AdminApi.END_TASK, endpoint(this::end));
     }
 
     private static HttpEndpoint endpoint(HttpEndpoint page) {
         return (call, variables) -> V2Api.answer(() -> page.handle(call, variables));
     }
 
-    private static HttpReply compact(int status, GoJson.Content content) {
-        return HttpReply.of(status, HttpResponses.JSON_V2, GoJson.compact(content));
+    private static HttpReply compact(int status, Object value) {
+        return HttpReply.of(
+                status, HttpResponses.JSON_V2, GoJson.compact(json -> GoJson.value(json, value)));
     }
 
     private CompletionStage<HttpReply> running() {
         return tasks.running()
                 .thenApply(task ->
-                        task.map(one ->
-                                        compact(
-                                                200,
-                                                json -> {
-                                                    json.writeStartArray();
-                                                    write(json, one);
-                                                    json.writeEndArray();
-                                                }))
+                        task.map(one -> compact(200, List.of(describe(one))))
                                 .orElseGet(() ->
                                         V2Api.message(404, "No maintenance task is running")));
     }
@@ -69,7 +58,7 @@ public final class MaintenanceEndpoints implements HttpEndpoints {
         return tasks.running()
                 .thenApply(task ->
                         task.filter(one -> one.type().equals(type))
-                                .map(one -> compact(200, json -> write(json, one)))
+                                .map(one -> compact(200, describe(one)))
                                 .orElseGet(() -> V2Api.message(404, NONE_OF_TYPE)));
     }
 
@@ -102,23 +91,11 @@ public final class MaintenanceEndpoints implements HttpEndpoints {
     }
 
     private static HttpReply conflict(String text, Task task) {
-        return compact(
-                409,
-                json -> {
-                    json.writeStartObject();
-                    json.writeStringField("error", text);
-                    json.writeFieldName("existing_task");
-                    write(json, task);
-                    json.writeEndObject();
-                });
+        record Conflict(String error, AdminApi.Task existingTask) {}
+        return compact(409, new Conflict(text, describe(task)));
     }
 
-    private static void write(JsonGenerator json, Task task) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("type", task.type());
-        json.writeStringField("id", task.id());
-        json.writeNumberField("start_timestamp", task.startSeconds());
-        json.writeStringField("description", task.description());
-        json.writeEndObject();
+    private static AdminApi.Task describe(Task task) {
+        return new AdminApi.Task(task.type(), task.id(), task.startSeconds(), task.description());
     }
 }

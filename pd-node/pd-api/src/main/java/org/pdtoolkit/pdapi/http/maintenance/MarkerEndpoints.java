@@ -2,13 +2,13 @@ package org.pdtoolkit.pdapi.http.maintenance;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.cluster.maintenance.RestoreMarkers;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
-import org.pdtoolkit.pdapi.http.PdApi;
 
 /**
  * Reads, sets and clears the flags with which restore tools such as BR mark a restore as in
@@ -32,20 +32,16 @@ public final class MarkerEndpoints implements HttpEndpoints {
     }
 
     private void add(Router router, String name, RestoreMarkers.Marker marker) {
-        String path = PdApi.V1 + "/admin/cluster/markers/" + name;
-        router.add("GET", path, (call, variables) -> marked(marker))
-                .add("POST", path, (call, variables) -> done(markers.mark(marker)))
-                .add("DELETE", path, (call, variables) -> done(markers.unmark(marker)));
+        router.add(AdminApi.MARKER.at(name), (call, variables) -> marked(marker))
+                .add(AdminApi.SET_MARKER.at(name), (call, variables) -> done(markers.mark(marker)))
+                .add(
+                        AdminApi.DELETE_MARKER.at(name),
+                        (call, variables) -> done(markers.unmark(marker)));
     }
 
     private CompletionStage<HttpReply> marked(RestoreMarkers.Marker marker) {
         return markers.marked(marker)
-                .thenApply(marked ->
-                        HttpResponses.json(json -> {
-                            json.writeStartObject();
-                            json.writeBooleanField("marked", marked);
-                            json.writeEndObject();
-                        }))
+                .thenApply(marked -> HttpResponses.ok(new AdminApi.Marker(marked)))
                 .exceptionally(FailureReplies::failed);
     }
 

@@ -3,6 +3,7 @@ package org.pdtoolkit.pdapi.http.maintenance;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.cluster.maintenance.AllocatorReset;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -39,8 +40,8 @@ public final class RestoreEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, cluster)
-                .addUnchecked("POST", "/admin/reset-ts", this::liftTimestamps)
-                .addUnchecked("POST", "/admin/base-alloc-id", this::liftIds);
+                .addUnchecked(AdminApi.RESET_TS, this::liftTimestamps)
+                .addUnchecked(AdminApi.SET_BASE_ID, this::liftIds);
     }
 
     private CompletionStage<HttpReply> liftTimestamps(HttpCall call, List<String> variables) {

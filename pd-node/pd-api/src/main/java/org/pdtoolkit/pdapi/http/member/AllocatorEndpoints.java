@@ -3,6 +3,7 @@ package org.pdtoolkit.pdapi.http.member;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.MemberApi;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -11,7 +12,6 @@ import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
-import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.placement.PdDatacentres;
 import org.pdtoolkit.placement.PlacementException;
 import org.pdtoolkit.wire.ErrorCatalogue;
@@ -29,7 +29,7 @@ public final class AllocatorEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("POST", PdApi.V1 + "/tso/allocator/transfer/{name}", this::transfer);
+        router.add(MemberApi.TRANSFER_ALLOCATOR, this::transfer);
     }
 
     private CompletionStage<HttpReply> transfer(HttpCall call, List<String> variables) {

@@ -9,13 +9,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.pdtoolkit.api.CertificateApi;
 import org.pdtoolkit.cluster.access.Role;
 import org.pdtoolkit.cluster.access.RolePolicy;
 import org.pdtoolkit.net.port.HttpReply;
@@ -27,7 +27,6 @@ import org.pdtoolkit.net.tls.CertificateInUse;
 import org.pdtoolkit.net.tls.PresentedCertificates;
 import org.pdtoolkit.net.work.BackgroundPool;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
-import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.units.CertificateChains;
 import org.pdtoolkit.units.CertificateSummary;
 import org.pdtoolkit.wire.ApiException;
@@ -69,12 +68,10 @@ public final class CertificateEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         router.add(
-                "GET",
-                PdApi.V1 + "/admin/certificates",
+                CertificateApi.CERTIFICATES,
                 (call, variables) -> pool.submit(this::list).exceptionally(FailureReplies::failed));
         router.add(
-                "GET",
-                PdApi.V1 + "/admin/certificates/check",
+                CertificateApi.CHECK,
                 (call, variables) -> {
                     List<String> chains = Query.values(call, "chain");
                     return pool.submit(() -> check(chains)).exceptionally(FailureReplies::failed);
@@ -95,7 +92,7 @@ public final class CertificateEndpoints implements HttpEndpoints {
                             .findFirst()
                             .orElse(""));
         }
-        return HttpResponses.tree(200, Map.of("refusals", refusals));
+        return HttpResponses.ok(new CertificateApi.ChainRefusals(refusals));
     }
 
     private List<Function<List<X509Certificate>, Optional<String>>> judges(String use) {
@@ -140,56 +137,42 @@ public final class CertificateEndpoints implements HttpEndpoints {
     }
 
     private HttpReply list() {
-        List<Object> own = new ArrayList<>();
+        List<CertificateApi.Port> own = new ArrayList<>();
         ports.forEach((port, certificate) -> {
             certificate.poll();
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("port", port);
-            json.put("certificate", toJson(certificate.summary(), certificate.name()));
-            json.put("chain", encode(certificate.chain()));
-            json.put("earlier_fingerprints", certificate.earlier());
             List<String> seen = port.equals("client") ? failedCalls.get() : List.of();
-            json.put(
-                    "problems",
-                    Stream.concat(certificate.problems().stream(), seen.stream()).toList());
-            json.put(
-                    "restart_problems",
-                    Stream.concat(certificate.restartProblems().stream(), seen.stream()).toList());
-            own.add(json);
+            own.add(
+                    new CertificateApi.Port(
+                            port,
+                            describe(certificate.summary(), certificate.name()),
+                            encode(certificate.chain()),
+                            certificate.earlier(),
+                            Stream.concat(certificate.problems().stream(), seen.stream()).toList(),
+                            Stream.concat(certificate.restartProblems().stream(), seen.stream())
+                                    .toList()));
         });
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("ports", own);
-        json.put(
-                "clients",
+        List<CertificateApi.Client> clients =
                 Stream.ofNullable(ports.get("client"))
                         .flatMap(port -> port.clients().stream())
-                        .map(this::toJson)
-                        .toList());
-        return HttpResponses.tree(200, json);
+                        .map(this::describe)
+                        .toList();
+        return HttpResponses.ok(new CertificateApi.Certificates(own, clients));
     }
 
-    private Map<String, Object> toJson(PresentedCertificates.Client client) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("certificate", toJson(client.certificate(), client.name()));
-        json.put("chain", encode(client.chain()));
-        json.put("address", client.address());
-        json.put("refused", client.refused());
-        json.put("connections", (long) client.connections());
-        json.put("presented", client.presented().truncatedTo(ChronoUnit.MILLIS).toString());
-        json.put("last_seen", client.lastSeen().truncatedTo(ChronoUnit.SECONDS).toString());
-        return json;
+    private CertificateApi.Client describe(PresentedCertificates.Client client) {
+        return new CertificateApi.Client(
+                describe(client.certificate(), client.name()),
+                encode(client.chain()),
+                client.address(),
+                client.refused(),
+                client.connections(),
+                client.presented().truncatedTo(ChronoUnit.MILLIS),
+                client.lastSeen().truncatedTo(ChronoUnit.SECONDS));
     }
 
-    private Map<String, Object> toJson(CertificateSummary certificate, String name) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("fingerprint", certificate.fingerprint());
-        json.put("subject", certificate.subject());
-        json.put("issuer", certificate.issuer());
-        json.put("hosts", certificate.hosts());
-        json.put("roles", roles.get().rolesOf("", name).stream().map(Role::toString).toList());
-        json.put("expires", certificate.expires().toString());
-        json.put("expiring_issuer", certificate.expiringIssuer());
-        return json;
+    private CertificateApi.Certificate describe(CertificateSummary certificate, String name) {
+        return CertificateApi.Certificate.of(
+                certificate, roles.get().rolesOf("", name).stream().map(Role::toString).toList());
     }
 
     private static ApiException invalid(String value, String expected) {

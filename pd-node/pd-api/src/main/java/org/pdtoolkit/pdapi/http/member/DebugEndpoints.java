@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
@@ -39,12 +40,10 @@ public final class DebugEndpoints implements HttpEndpoints, AutoCloseable {
     public void addTo(Router router) {
         new ClusterRoutes(router, () -> true)
                 .add(
-                        "GET",
-                        "/debug/threads",
+                        AdminApi.THREADS,
                         (call, variables) -> dumps.submit(() -> HttpResponses.text(dump())))
                 .add(
-                        "GET",
-                        "/debug/options",
+                        AdminApi.OPTIONS,
                         (call, variables) ->
                                 CompletableFuture.completedFuture(
                                         HttpResponses.tree(200, options.get())));

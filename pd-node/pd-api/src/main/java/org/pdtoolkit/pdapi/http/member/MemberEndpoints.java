@@ -1,8 +1,5 @@
 package org.pdtoolkit.pdapi.http.member;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,13 +7,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.MemberApi.MemberHealth;
 import org.pdtoolkit.kv.KvException;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.MemberChanges;
 import org.pdtoolkit.net.errors.KvErrorMapping;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
-import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
@@ -34,6 +32,8 @@ import org.pdtoolkit.wire.ErrorCatalogue;
 /** Serves the member, leader and health endpoints. */
 public final class MemberEndpoints implements HttpEndpoints {
     private static final MemberDetails NO_DETAILS = new MemberDetails(0, "", "", "");
+    private static final MemberApi.Member NOBODY =
+            new MemberApi.Member("", 0, List.of(), List.of(), 0, "", "", "", "");
 
     private final PdLeadership leadership;
     private final PdDatacentres datacentres;
@@ -66,15 +66,15 @@ public final class MemberEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", PdApi.V1 + "/members", this::members)
-                .add("POST", PdApi.V1 + "/members/name/{name}", this::setProperties)
-                .add("DELETE", PdApi.V1 + "/members/name/{name}", this::removeByName)
-                .add("DELETE", PdApi.V1 + "/members/id/{id}", this::removeById)
-                .add("GET", PdApi.V1 + "/leader", this::leader)
-                .add("POST", PdApi.V1 + "/leader/resign", this::resign)
-                .add("POST", PdApi.V1 + "/leader/transfer/{name}", this::transfer)
-                .add("GET", PdApi.V1 + "/health", this::health)
-                .add("GET", "/pd/health", this::health);
+        router.add(MemberApi.MEMBERS, this::members)
+                .add(MemberApi.SET_PRIORITY, this::setProperties)
+                .add(MemberApi.DELETE_BY_NAME, this::removeByName)
+                .add(MemberApi.DELETE_BY_ID, this::removeById)
+                .add(MemberApi.LEADER, this::leader)
+                .add(MemberApi.RESIGN, this::resign)
+                .add(MemberApi.TRANSFER, this::transfer)
+                .add(MemberApi.HEALTH, this::health)
+                .add(MemberApi.OLD_HEALTH, this::health);
     }
 
     private CompletionStage<HttpReply> members(HttpCall call, List<String> variables) {
@@ -87,28 +87,27 @@ public final class MemberEndpoints implements HttpEndpoints {
         for (Member member : members) {
             details.put(member.id(), leadership.memberDetails(member.id()));
         }
+        Function<Member, MemberApi.Member> describe =
+                member ->
+                        describe(
+                                member,
+                                details.containsKey(member.id())
+                                        ? details.get(member.id()).join()
+                                        : NO_DETAILS);
         return CompletableFuture.allOf(details.values().toArray(CompletableFuture<?>[]::new))
                 .handle((all, failure) ->
                         failure != null
                                 ? FailureReplies.failed(failure)
-                                : HttpResponses.json(json -> {
-                                    json.writeStartObject();
-                                    json.writeObjectFieldStart("header");
-                                    GoJson.unsignedField(json, "cluster_id", clusterId);
-                                    json.writeEndObject();
-                                    json.writeArrayFieldStart("members");
-                                    for (Member member : members) {
-                                        write(json, member, details);
-                                    }
-                                    json.writeEndArray();
-                                    optional(json, "leader", leader, details);
-                                    optional(json, "etcd_leader", raftLeader, details);
-                                    if (loading.isPresent()) {
-                                        json.writeBooleanField("leader_loading", true);
-                                    }
-                                    allocators(json);
-                                    json.writeEndObject();
-                                }));
+                                : HttpResponses.ok(
+                                        new MemberApi.Members(
+                                                new MemberApi.Header(clusterId),
+                                                members.stream().map(describe).toList(),
+                                                leader.filter(known -> !members.isEmpty())
+                                                        .map(describe)
+                                                        .orElse(null),
+                                                raftLeader.map(describe).orElse(null),
+                                                loading.isPresent(),
+                                                allocators())));
     }
 
     private CompletionStage<HttpReply> leader(HttpCall call, List<String> variables) {
@@ -116,7 +115,7 @@ public final class MemberEndpoints implements HttpEndpoints {
                 leadership
                         .loadingLeader()
                         .or(leadership::leader)
-                        .map(leader -> HttpResponses.json(json -> write(json, leader, NO_DETAILS)))
+                        .map(leader -> HttpResponses.ok(describe(leader, NO_DETAILS)))
                         .orElseGet(() -> HttpResponses.error(ErrorCatalogue.LEADER_NIL)));
     }
 
@@ -246,95 +245,41 @@ public final class MemberEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> health(HttpCall call, List<String> variables) {
-        List<Member> members = leadership.members();
-        List<CompletableFuture<Boolean>> healthy = new ArrayList<>(members.size());
-        for (Member member : members) {
-            healthy.add(client.ping(member));
-        }
-        return CompletableFuture.allOf(healthy.toArray(CompletableFuture<?>[]::new))
+        List<CompletableFuture<MemberHealth>> pings =
+                leadership.members().stream().map(this::ping).toList();
+        return CompletableFuture.allOf(pings.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all ->
-                        HttpResponses.json(json -> {
-                            json.writeStartArray();
-                            for (int i = 0; i < members.size(); i++) {
-                                write(json, members.get(i), healthy.get(i).join());
-                            }
-                            json.writeEndArray();
-                        }));
+                        HttpResponses.ok(pings.stream().map(CompletableFuture::join).toList()));
     }
 
-    private static void write(JsonGenerator json, Member member, boolean healthy)
-            throws IOException {
-        json.writeStartObject();
-        json.writeStringField("name", member.name());
-        GoJson.unsignedField(json, "member_id", member.id());
-        if (member.clientUrls().isEmpty()) {
-            json.writeNullField("client_urls");
-        } else {
-            GoJson.arrayField(json, "client_urls", member.clientUrls());
-        }
-        json.writeBooleanField("health", healthy);
-        json.writeEndObject();
+    private CompletableFuture<MemberHealth> ping(Member member) {
+        List<String> urls = member.clientUrls().isEmpty() ? null : member.clientUrls();
+        return client.ping(member)
+                .thenApply(healthy -> new MemberHealth(member.name(), member.id(), urls, healthy));
     }
 
-    /**
-     * Writes the local TSO allocator of each datacentre. The field is omitted if there are no
-     * datacentres.
-     */
-    private void allocators(JsonGenerator json) throws IOException {
-        Map<String, Optional<Member>> leaders = datacentres.allocators();
-        if (!leaders.isEmpty()) {
-            json.writeObjectFieldStart("tso_allocator_leaders");
-            for (Map.Entry<String, Optional<Member>> each : leaders.entrySet()) {
-                json.writeFieldName(each.getKey());
-                if (each.getValue().isPresent()) {
-                    write(json, each.getValue().get(), NO_DETAILS);
-                } else {
-                    json.writeStartObject();
-                    json.writeEndObject();
-                }
-            }
-            json.writeEndObject();
-        }
+    /** Returns the leader of each local TSO allocator, by datacentre. */
+    private Map<String, MemberApi.Member> allocators() {
+        Map<String, MemberApi.Member> leaders = new LinkedHashMap<>();
+        datacentres
+                .allocators()
+                .forEach((datacentre, leader) ->
+                        leaders.put(
+                                datacentre,
+                                leader.map(one -> describe(one, NO_DETAILS)).orElse(NOBODY)));
+        return leaders;
     }
 
-    private void optional(
-            JsonGenerator json,
-            String field,
-            Optional<Member> member,
-            Map<Long, CompletableFuture<MemberDetails>> details)
-            throws IOException {
-        if (member.isPresent()) {
-            json.writeFieldName(field);
-            write(json, member.get(), details);
-        }
-    }
-
-    private void write(
-            JsonGenerator json, Member member, Map<Long, CompletableFuture<MemberDetails>> details)
-            throws IOException {
-        CompletableFuture<MemberDetails> found = details.get(member.id());
-        write(json, member, found == null ? NO_DETAILS : found.join());
-    }
-
-    private void write(JsonGenerator json, Member member, MemberDetails details)
-            throws IOException {
-        json.writeStartObject();
-        GoJson.optionalField(json, "name", member.name());
-        GoJson.unsignedField(json, "member_id", member.id());
-        if (!member.peerUrls().isEmpty()) {
-            GoJson.arrayField(json, "peer_urls", member.peerUrls());
-        }
-        if (!member.clientUrls().isEmpty()) {
-            GoJson.arrayField(json, "client_urls", member.clientUrls());
-        }
-        if (details.leaderPriority() != 0) {
-            json.writeNumberField("leader_priority", details.leaderPriority());
-        }
-        GoJson.optionalField(json, "deploy_path", details.deployPath());
-        GoJson.optionalField(json, "binary_version", details.binaryVersion());
-        GoJson.optionalField(json, "git_hash", details.gitHash());
-        GoJson.optionalField(
-                json, "dc_location", datacentres.locations().getOrDefault(member.id(), ""));
-        json.writeEndObject();
+    private MemberApi.Member describe(Member member, MemberDetails details) {
+        return new MemberApi.Member(
+                member.name(),
+                member.id(),
+                member.peerUrls(),
+                member.clientUrls(),
+                details.leaderPriority(),
+                details.deployPath(),
+                details.binaryVersion(),
+                details.gitHash(),
+                datacentres.locations().getOrDefault(member.id(), ""));
     }
 }

@@ -1,12 +1,11 @@
 package org.pdtoolkit.pdapi.http.member;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.RaftApi;
 import org.pdtoolkit.kv.group.Consensus;
 import org.pdtoolkit.kv.group.Member;
 import org.pdtoolkit.kv.group.PeerStatus;
@@ -17,7 +16,6 @@ import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.HttpResponses;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.http.ElectionEndpoints;
-import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.placement.PdLeadership;
 import org.pdtoolkit.placement.Succession;
 import org.pdtoolkit.placement.Voting;
@@ -66,74 +64,59 @@ public final class RaftEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", PdApi.V1 + "/admin/raft", this::show);
+        router.add(RaftApi.STATE, this::show);
     }
 
     private CompletionStage<HttpReply> show(HttpCall call, List<String> variables) {
         CompletableFuture<Succession> known =
                 leadership.serving() ? succession.get() : CompletableFuture.completedFuture(null);
         return known.orTimeout(SUCCESSION_MILLIS, TimeUnit.MILLISECONDS)
-                .handle((next, failure) -> HttpResponses.json(json -> write(json, next)));
+                .handle((next, failure) -> HttpResponses.ok(describe(next)));
     }
 
-    private void write(JsonGenerator json, Succession next) throws IOException {
+    private RaftApi.RaftState describe(Succession next) {
         Local self = local.get();
-        json.writeStartObject();
-        json.writeStringField("name", self.name());
-        json.writeStringField("member_id", Long.toUnsignedString(consensus.memberId()));
-        write(json, self.raft());
-        json.writeStringField("raft_leader", name(consensus.leaderId()));
-        json.writeStringField("pd_leader", leadership.leader().map(Member::name).orElse(""));
-        json.writeStringField("release", self.release());
-        json.writeStringField("storage", self.storage());
-        json.writeBooleanField("has_regions", self.hasRegions());
-        json.writeNumberField("region_count", self.regions());
-        json.writeArrayFieldStart("unreachable_voters");
-        for (PeerStatus peer : self.peers()) {
-            Member member = peer.member();
-            if (!member.learner() && member.id() != consensus.memberId() && !peer.isLinked()) {
-                json.writeString(name(member.id()));
-            }
-        }
-        json.writeEndArray();
-        ElectionEndpoints.writeRounds(
-                json, Voting.of(consensus.latestElection(), 0, System.nanoTime(), this::name));
-        if (next != null) {
-            writeSuccession(json, next);
-        }
-        json.writeEndObject();
+        RaftState raft = self.raft();
+        List<String> unreachable =
+                self.peers().stream()
+                        .filter(peer -> !peer.member().learner() && !peer.isLinked())
+                        .map(peer -> peer.member().id())
+                        .filter(id -> id != consensus.memberId())
+                        .map(this::name)
+                        .toList();
+        Voting voting = Voting.of(consensus.latestElection(), 0, System.nanoTime(), this::name);
+        return new RaftApi.RaftState(
+                self.name(),
+                Long.toUnsignedString(consensus.memberId()),
+                raft.role(),
+                raft.term(),
+                name(raft.vote()),
+                raft.lastIndex(),
+                raft.lastTerm(),
+                raft.commitIndex(),
+                raft.appliedIndex(),
+                raft.snapshotIndex(),
+                raft.contactMillis().isPresent() ? raft.contactMillis().getAsLong() : null,
+                name(consensus.leaderId()),
+                leadership.leader().map(Member::name).orElse(""),
+                self.release(),
+                self.storage(),
+                self.hasRegions(),
+                self.regions(),
+                unreachable,
+                voting.omittedRounds(),
+                ElectionEndpoints.rounds(voting),
+                next == null
+                        ? null
+                        : new RaftApi.Succession(
+                                next.ownPriority(),
+                                next.nextCheckMillis(),
+                                next.candidates().stream().map(RaftEndpoints::candidate).toList()));
     }
 
-    private void write(JsonGenerator json, RaftState raft) throws IOException {
-        json.writeStringField("role", raft.role());
-        json.writeNumberField("term", raft.term());
-        json.writeStringField("vote", name(raft.vote()));
-        json.writeNumberField("last_index", raft.lastIndex());
-        json.writeNumberField("last_term", raft.lastTerm());
-        json.writeNumberField("commit_index", raft.commitIndex());
-        json.writeNumberField("applied_index", raft.appliedIndex());
-        json.writeNumberField("snapshot_index", raft.snapshotIndex());
-        if (raft.contactMillis().isPresent()) {
-            json.writeNumberField("last_contact_ms", raft.contactMillis().getAsLong());
-        }
-    }
-
-    private static void writeSuccession(JsonGenerator json, Succession next) throws IOException {
-        json.writeObjectFieldStart("succession");
-        json.writeNumberField("priority", next.ownPriority());
-        json.writeNumberField("next_check_ms", next.nextCheckMillis());
-        json.writeArrayFieldStart("candidates");
-        for (Succession.Candidate candidate : next.candidates()) {
-            json.writeStartObject();
-            json.writeStringField("name", candidate.name());
-            json.writeNumberField("priority", candidate.priority());
-            json.writeStringField("obstacle", candidate.obstacle());
-            json.writeNumberField("failures", candidate.failures());
-            json.writeNumberField("held_back_ms", candidate.heldBackMillis());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeEndObject();
+    private static RaftApi.Candidate candidate(Succession.Candidate one) {
+        return new RaftApi.Candidate(
+                one.name(), one.priority(), one.obstacle(), one.failures(), one.heldBackMillis());
     }
 
     private String name(long id) {

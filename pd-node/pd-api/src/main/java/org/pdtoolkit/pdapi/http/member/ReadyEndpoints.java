@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.MemberApi;
+import org.pdtoolkit.api.Route;
 import org.pdtoolkit.net.observe.HealthChecks;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -67,17 +69,17 @@ public final class ReadyEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", Router.V2_ROOT + "/ready", this::ready);
-        add(router, "/livez", List.of(CHECKS.get(3)));
-        add(router, "/readyz", CHECKS);
+        router.add(MemberApi.READY, this::ready);
+        add(router, MemberApi.LIVEZ, List.of(CHECKS.get(3)));
+        add(router, MemberApi.READYZ, CHECKS);
     }
 
-    private void add(Router router, String path, List<Probe> probes) {
-        router.add("GET", Router.V2_ROOT + path, (call, variables) -> check(call, probes));
+    private void add(Router router, Route<?> route, List<Probe> probes) {
+        router.add(route, (call, variables) -> check(call, probes));
         for (Probe probe : probes) {
             router.add(
-                    "GET",
-                    Router.V2_ROOT + path + "/" + probe.name(),
+                    route.method(),
+                    route.path() + "/" + probe.name(),
                     (call, variables) -> check(call, List.of(probe)));
         }
     }

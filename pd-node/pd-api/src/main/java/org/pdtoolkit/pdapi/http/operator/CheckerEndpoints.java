@@ -1,9 +1,8 @@
 package org.pdtoolkit.pdapi.http.operator;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -32,21 +31,20 @@ public final class CheckerEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .addUnchecked("GET", "/checker/{name}", this::state)
-                .addUnchecked("POST", "/checker/{name}", this::pause);
+                .addUnchecked(SchedulingApi.CHECKER, this::state)
+                .addUnchecked(SchedulingApi.PAUSE_CHECKER, this::pause);
     }
 
     private CompletionStage<HttpReply> state(HttpCall call, List<String> variables) {
         return schedulers
                 .checkerPausedUntil(variables.get(0))
-                .thenApply(until -> {
-                    Map<String, Object> json = new LinkedHashMap<>();
-                    json.put("paused", until.isPresent());
-                    if (until.isPresent() && Query.has(call, "timestamp")) {
-                        json.put("resume_at", SchedulerEndpoints.time(times, until.getAsLong()));
-                    }
-                    return HttpResponses.tree(200, json);
-                });
+                .thenApply(until ->
+                        HttpResponses.ok(
+                                new SchedulingApi.CheckerState(
+                                        until.isPresent(),
+                                        until.isPresent() && Query.has(call, "timestamp")
+                                                ? SchedulerEndpoints.time(times, until.getAsLong())
+                                                : null)));
     }
 
     private CompletionStage<HttpReply> pause(HttpCall call, List<String> variables) {

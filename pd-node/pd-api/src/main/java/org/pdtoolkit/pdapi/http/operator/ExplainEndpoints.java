@@ -1,10 +1,8 @@
 package org.pdtoolkit.pdapi.http.operator;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.cluster.operator.Explanations;
 import org.pdtoolkit.cluster.operator.Finding;
 import org.pdtoolkit.net.port.HttpCall;
@@ -33,8 +31,8 @@ public final class ExplainEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .add("GET", "/explain/region/{id}", this::region)
-                .add("GET", "/explain/store/{id}", this::store);
+                .add(SchedulingApi.EXPLAIN_REGION, this::region)
+                .add(SchedulingApi.EXPLAIN_STORE, this::store);
     }
 
     private CompletionStage<HttpReply> region(HttpCall call, List<String> variables) {
@@ -48,29 +46,19 @@ public final class ExplainEndpoints implements HttpEndpoints {
     }
 
     private static HttpReply reply(List<Finding> findings) {
-        List<Object> list = new ArrayList<>();
-        for (Finding finding : findings) {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("who", finding.source());
-            json.put("reason", finding.reason());
-            if (finding.storeId() != 0) {
-                json.put("store", finding.storeId());
-            }
-            if (finding.cause() != null) {
-                json.put("cause", finding.cause().text());
-                json.put("blocking", finding.blocking());
-            }
-            if (!finding.nextStep().isEmpty()) {
-                json.put("next_step", finding.nextStep());
-            }
-            if (finding.regions() != 0) {
-                json.put("regions", finding.regions());
-            }
-            if (finding.regionId() != 0) {
-                json.put("region", finding.regionId());
-            }
-            list.add(json);
-        }
-        return HttpResponses.tree(200, list);
+        return HttpResponses.ok(findings.stream().map(ExplainEndpoints::describe).toList());
+    }
+
+    private static SchedulingApi.Finding describe(Finding finding) {
+        boolean hasCause = finding.cause() != null;
+        return new SchedulingApi.Finding(
+                finding.source(),
+                finding.reason(),
+                finding.storeId(),
+                hasCause ? finding.cause().text() : "",
+                hasCause ? finding.blocking() : null,
+                finding.nextStep(),
+                finding.regions(),
+                finding.regionId());
     }
 }

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.cluster.operator.OperatorControl;
 import org.pdtoolkit.cluster.operator.OperatorControl.Summary;
 import org.pdtoolkit.cluster.operator.OperatorInfo;
@@ -42,11 +43,11 @@ public final class OperatorEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .addUnchecked("GET", "/operators", this::list)
-                .addUnchecked("DELETE", "/operators", this::cancelAll)
-                .addUnchecked("GET", "/operators/records", this::records)
-                .addUnchecked("GET", "/operators/{region}", this::get)
-                .addUnchecked("DELETE", "/operators/{region}", this::cancel);
+                .addUnchecked(SchedulingApi.OPERATORS, this::list)
+                .addUnchecked(SchedulingApi.CANCEL_OPERATORS, this::cancelAll)
+                .addUnchecked(SchedulingApi.FINISHED_OPERATORS, this::records)
+                .addUnchecked(SchedulingApi.OPERATOR, this::get)
+                .addUnchecked(SchedulingApi.CANCEL_OPERATOR, this::cancel);
     }
 
     private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.cluster.operator.SchedulerOptions;
 import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.kv.KvException;
@@ -20,7 +21,6 @@ import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.Router;
 import org.pdtoolkit.pdapi.errors.FailureReplies;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
-import org.pdtoolkit.pdapi.http.PdApi;
 import org.pdtoolkit.schedule.scheduler.SchedulerRequestException;
 import org.pdtoolkit.schedule.scheduler.SchedulerType;
 import org.pdtoolkit.wire.ApiException;
@@ -31,9 +31,7 @@ import org.pdtoolkit.wire.ApiException;
  * without configuration.
  */
 public final class SchedulerConfigEndpoints implements HttpEndpoints {
-    private static final String ROOT = PdApi.V1 + "/scheduler-config/{scheduler}";
-    private static final String RANGE_JOB =
-            ROOT.replace("{scheduler}", SchedulerType.BALANCE_RANGE.text()) + "/job";
+
     private static final String PLAIN = "text/plain; charset=UTF-8";
 
     /**
@@ -51,13 +49,13 @@ public final class SchedulerConfigEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", ROOT + "/list", this::getConfig)
-                .add("GET", ROOT + "/roles", this::getConfig)
-                .add("POST", ROOT + "/config", this::configure)
-                .add("POST", ROOT + "/roles", this::setRoles)
-                .add("DELETE", ROOT + "/delete/{store}", this::removeStore)
-                .add("PUT", RANGE_JOB, this::addJob)
-                .add("DELETE", RANGE_JOB, this::cancelJob);
+        router.add(SchedulingApi.CONFIG, this::getConfig)
+                .add(SchedulingApi.ROLES, this::getConfig)
+                .add(SchedulingApi.SET_CONFIG, this::configure)
+                .add(SchedulingApi.SET_ROLES, this::setRoles)
+                .add(SchedulingApi.REMOVE_STORE, this::removeStore)
+                .add(SchedulingApi.ADD_JOB, this::addJob)
+                .add(SchedulingApi.CANCEL_JOB, this::cancelJob);
     }
 
     private static HttpReply failed(Throwable failure) {

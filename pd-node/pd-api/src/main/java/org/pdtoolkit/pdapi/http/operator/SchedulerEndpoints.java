@@ -1,12 +1,13 @@
 package org.pdtoolkit.pdapi.http.operator;
 
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.cluster.operator.SchedulerOptions;
 import org.pdtoolkit.cluster.operator.SchedulerRequests;
 import org.pdtoolkit.kv.KvException;
@@ -20,7 +21,6 @@ import org.pdtoolkit.net.rest.JsonBody;
 import org.pdtoolkit.net.rest.Query;
 import org.pdtoolkit.net.rest.RawQuery;
 import org.pdtoolkit.net.rest.Router;
-import org.pdtoolkit.pdapi.http.ClusterEndpoints;
 import org.pdtoolkit.pdapi.http.ClusterRoutes;
 import org.pdtoolkit.pdapi.http.SchedulerErrors;
 import org.pdtoolkit.placement.PdCluster;
@@ -42,8 +42,6 @@ public final class SchedulerEndpoints implements HttpEndpoints {
      */
     private static final long PAUSE_SECONDS_MAX = 100L * 365 * 86_400;
 
-    private static final long NANOS_PER_SECOND = 1_000_000_000L;
-
     private final PdCluster bootstrap;
     private final SchedulerRequests schedulers;
     private final GoTimes times;
@@ -57,11 +55,11 @@ public final class SchedulerEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .add("GET", "/schedulers/diagnostic/{name}", this::diagnosis)
-                .addUnchecked("GET", "/schedulers", this::list)
-                .addUnchecked("POST", "/schedulers", this::create)
-                .addUnchecked("DELETE", "/schedulers/{name}", this::remove)
-                .addUnchecked("POST", "/schedulers/{name}", this::pause);
+                .add(SchedulingApi.DIAGNOSIS, this::diagnosis)
+                .addUnchecked(SchedulingApi.SCHEDULERS, this::list)
+                .addUnchecked(SchedulingApi.ADD_SCHEDULER, this::create)
+                .addUnchecked(SchedulingApi.REMOVE_SCHEDULER, this::remove)
+                .addUnchecked(SchedulingApi.PAUSE_SCHEDULER, this::pause);
     }
 
     private CompletionStage<HttpReply> list(HttpCall call, List<String> variables) {
@@ -83,20 +81,18 @@ public final class SchedulerEndpoints implements HttpEndpoints {
         if (!withTimes) {
             return List.copyOf(paused.keySet());
         }
-        List<Object> list = new ArrayList<>();
-        paused.forEach((name, pause) -> {
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("name", name);
-            json.put("paused_at", time(times, pause.since()));
-            json.put("resume_at", time(times, pause.until()));
-            list.add(json);
-        });
-        return list;
+        return paused.entrySet().stream()
+                .map(one ->
+                        new SchedulingApi.PausedScheduler(
+                                one.getKey(),
+                                time(times, one.getValue().since()),
+                                time(times, one.getValue().until())))
+                .toList();
     }
 
-    /** Formats a monotonic timestamp, truncated to seconds as in PD. */
-    static String time(GoTimes times, long monotonic) {
-        return ClusterEndpoints.time(times.unix(monotonic) / 1_000 * NANOS_PER_SECOND);
+    /** Converts a monotonic timestamp, truncated to seconds as in PD. */
+    static Instant time(GoTimes times, long monotonic) {
+        return Instant.ofEpochSecond(times.unix(monotonic) / 1_000);
     }
 
     private CompletionStage<HttpReply> create(HttpCall call, List<String> variables) {

@@ -3,6 +3,7 @@ package org.pdtoolkit.pdapi.http.region;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.GoNumbers;
@@ -43,9 +44,9 @@ public final class CacheEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, cluster)
-                .addUnchecked("DELETE", "/admin/cache/region/{id}", this::removeRegion)
-                .addUnchecked("DELETE", "/admin/cache/regions", this::removeAllRegions)
-                .add("DELETE", "/admin/storage/region/{id}", this::removeFromStorage);
+                .addUnchecked(RegionApi.UNCACHE, this::removeRegion)
+                .addUnchecked(RegionApi.UNCACHE_ALL, this::removeAllRegions)
+                .add(RegionApi.DELETE_STORED, this::removeFromStorage);
     }
 
     private static CompletionStage<HttpReply> reply(CompletionStage<?> done, String text) {

@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import org.pdtoolkit.api.HotApi;
 import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.cluster.region.RegionStatistics.HotList;
 import org.pdtoolkit.cluster.region.RegionStatistics.HotStore;
@@ -68,10 +69,10 @@ public final class HotEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .addUnchecked("GET", "/hotspot/regions/write", regions(Traffic.WRITE))
-                .addUnchecked("GET", "/hotspot/regions/read", regions(Traffic.READ))
-                .addUnchecked("GET", "/hotspot/stores", this::stores)
-                .addUnchecked("GET", "/hotspot/buckets", this::buckets);
+                .addUnchecked(HotApi.REGIONS.at("write"), regions(Traffic.WRITE))
+                .addUnchecked(HotApi.REGIONS.at("read"), regions(Traffic.READ))
+                .addUnchecked(HotApi.STORES, this::stores)
+                .addUnchecked(HotApi.BUCKETS, this::buckets);
     }
 
     private HttpEndpoint regions(Traffic traffic) {
@@ -139,44 +140,42 @@ public final class HotEndpoints implements HttpEndpoints {
     }
 
     private HttpReply leaders(List<HotStore> stores) {
-        Map<String, Object> byId = new TreeMap<>();
+        Map<String, HotApi.HotStore> byId = new TreeMap<>();
         stores.forEach(store -> byId.put(Long.toUnsignedString(store.storeId()), storeJson(store)));
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("as_peer", Map.of());
-        json.put("as_leader", byId);
-        return HttpResponses.tree(200, json);
+        return HttpResponses.ok(new HotApi.HotRegions(Map.of(), byId));
     }
 
-    private Map<String, Object> storeJson(HotStore store) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        put(json, "store_", store.rates());
-        put(json, "total_flow_", store.hotRates());
-        json.put("regions_count", (long) store.peers().size());
-        json.put("statistics", store.peers().stream().map(this::peerJson).toList());
-        return json;
+    private HotApi.HotStore storeJson(HotStore store) {
+        Loads all = store.rates();
+        Loads hot = store.hotRates();
+        return new HotApi.HotStore(
+                all.bytes(),
+                all.keys(),
+                all.queries(),
+                all.cpu(),
+                hot.bytes(),
+                hot.keys(),
+                hot.queries(),
+                hot.cpu(),
+                store.peers().size(),
+                store.peers().stream().map(this::peerJson).toList());
     }
 
-    private static void put(Map<String, Object> json, String prefix, Loads loads) {
-        json.put(prefix + "bytes", loads.bytes());
-        json.put(prefix + "keys", loads.keys());
-        json.put(prefix + "query", loads.queries());
-        json.put(prefix + "cpu", loads.cpu());
-    }
-
-    private Map<String, Object> peerJson(PeerLoad hot) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("store_id", hot.storeId());
-        json.put("stores", hot.stores());
-        json.put("is_leader", hot.leader());
-        json.put("is_learner", hot.learner());
-        json.put("region_id", hot.regionId());
-        json.put("hot_degree", (long) hot.hotDegree());
-        put(json, "flow_", hot.rates());
-        json.put("anti_count", (long) hot.antiCount());
-        json.put(
-                "last_update_time",
+    private HotApi.HotPeer peerJson(PeerLoad hot) {
+        Loads rates = hot.rates();
+        return new HotApi.HotPeer(
+                hot.storeId(),
+                hot.stores(),
+                hot.leader(),
+                hot.learner(),
+                hot.regionId(),
+                hot.hotDegree(),
+                rates.bytes(),
+                rates.keys(),
+                rates.queries(),
+                rates.cpu(),
+                hot.antiCount(),
                 ClusterEndpoints.time(times.unix(hot.updatedAt()) * NANOS_PER_MILLI));
-        return json;
     }
 
     private CompletionStage<HttpReply> stores(HttpCall call, List<String> variables) {
@@ -185,21 +184,20 @@ public final class HotEndpoints implements HttpEndpoints {
                 .thenApply(stores -> HttpResponses.tree(200, ratesJson(stores)));
     }
 
-    private static Map<String, Object> ratesJson(List<StoreRates> stores) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("bytes-write-rate", byStore(stores, store -> store.writes().bytes()));
-        json.put("bytes-read-rate", byStore(stores, store -> store.reads().bytes()));
-        json.put("keys-write-rate", byStore(stores, store -> store.writes().keys()));
-        json.put("keys-read-rate", byStore(stores, store -> store.reads().keys()));
-        json.put("query-write-rate", byStore(stores, store -> store.writes().queries()));
-        json.put("query-read-rate", byStore(stores, store -> store.reads().queries()));
-        json.put("cpu-read-rate", byStore(stores, store -> store.reads().cpu()));
-        return json;
+    private static HotApi.StoreRates ratesJson(List<StoreRates> stores) {
+        return new HotApi.StoreRates(
+                byStore(stores, store -> store.writes().bytes()),
+                byStore(stores, store -> store.reads().bytes()),
+                byStore(stores, store -> store.writes().keys()),
+                byStore(stores, store -> store.reads().keys()),
+                byStore(stores, store -> store.writes().queries()),
+                byStore(stores, store -> store.reads().queries()),
+                byStore(stores, store -> store.reads().cpu()));
     }
 
-    private static Map<String, Object> byStore(
+    private static Map<String, Double> byStore(
             List<StoreRates> stores, ToDoubleFunction<StoreRates> rate) {
-        Map<String, Object> json = new TreeMap<>();
+        Map<String, Double> json = new TreeMap<>();
         for (StoreRates store : stores) {
             json.put(Long.toUnsignedString(store.storeId()), rate.applyAsDouble(store));
         }

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.pdtoolkit.api.HistoryApi;
 import org.pdtoolkit.cluster.region.HotRegionEntry;
 import org.pdtoolkit.cluster.region.HotRegionJson;
 import org.pdtoolkit.cluster.region.HotRegionStorage;
@@ -59,8 +60,7 @@ public final class HotHistoryEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, cluster)
-                .addUnchecked("GET", "/hotspot/regions/history", this::find);
+        new ClusterRoutes(router, cluster).addUnchecked(HistoryApi.HOT_REGIONS, this::find);
     }
 
     private CompletionStage<HttpReply> find(HttpCall call, List<String> variables) {

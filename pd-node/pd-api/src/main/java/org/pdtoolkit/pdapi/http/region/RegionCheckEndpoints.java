@@ -1,11 +1,10 @@
 package org.pdtoolkit.pdapi.http.region;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.cluster.operator.RepairState;
 import org.pdtoolkit.cluster.operator.RepairSurvey;
 import org.pdtoolkit.cluster.operator.RepairSurvey.Scope;
@@ -55,13 +54,9 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
     public void addTo(Router router) {
         ClusterRoutes routes = new ClusterRoutes(router, bootstrap);
         for (Condition condition : Condition.values()) {
-            routes.add(
-                    "GET",
-                    "/regions/check/" + condition.text(),
-                    (call, variables) -> list(condition));
+            routes.add(RegionApi.CHECK.at(condition.text()), (call, variables) -> list(condition));
         }
-        routes.add("GET", "/regions/replicated", this::replicated)
-                .add("GET", "/regions/repairs", this::repairs);
+        routes.add(RegionApi.REPLICATED, this::replicated).add(RegionApi.REPAIRS, this::repairs);
     }
 
     private CompletionStage<HttpReply> repairs(HttpCall call, List<String> variables) {
@@ -84,16 +79,18 @@ public final class RegionCheckEndpoints implements HttpEndpoints {
     }
 
     private static HttpReply reply(RepairSurvey.Result result) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("unreported", (long) result.unreported());
-        json.put("holes", result.holes());
-        json.put("complete", result.complete());
-        for (RepairState state : RepairState.values()) {
-            json.put(
-                    state.name().toLowerCase(Locale.ROOT),
-                    result.repairs().getOrDefault(state, List.of()));
-        }
-        return HttpResponses.tree(200, json);
+        Function<RepairState, List<Long>> in =
+                state -> result.repairs().getOrDefault(state, List.of());
+        return HttpResponses.ok(
+                new RegionApi.Repairs(
+                        result.unreported(),
+                        result.holes(),
+                        result.complete(),
+                        in.apply(RepairState.BLOCKED),
+                        in.apply(RepairState.WAITING),
+                        in.apply(RepairState.QUEUED),
+                        in.apply(RepairState.RUNNING),
+                        in.apply(RepairState.DEFERRED)));
     }
 
     private CompletionStage<HttpReply> list(Condition condition) {

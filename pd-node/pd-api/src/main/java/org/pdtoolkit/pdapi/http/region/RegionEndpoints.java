@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.net.port.HttpCall;
@@ -74,24 +75,23 @@ public final class RegionEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         ClusterRoutes routes = new ClusterRoutes(router, known);
-        routes.add("GET", "/region/id/{id}", this::byId)
-                .add("GET", "/region/key/{%key}", this::byKey)
-                .add("GET", "/regions", (call, v) -> done(all(KeySpan.ALL)))
-                .add("GET", "/regions/key", this::scan)
-                .add("GET", "/regions/count", this::count)
-                .add("GET", "/regions/store/{id}", this::ofStore)
-                .add("GET", "/regions/keyspace/id/{id}", this::ofKeyspace)
-                .add("GET", "/regions/sibling/{id}", this::siblings)
-                .add("GET", "/regions/range-holes", this::holes)
-                .add("GET", "/regions/check/hist-size", histogram(1, Region::sizeMib))
-                .add("GET", "/regions/check/hist-keys", histogram(KEYS_BOUND_MIN, Region::keys))
+        routes.add(RegionApi.BY_ID, this::byId)
+                .add(RegionApi.BY_KEY, this::byKey)
+                .add(RegionApi.REGIONS, (call, v) -> done(all(KeySpan.ALL)))
+                .add(RegionApi.SCAN, this::scan)
+                .add(RegionApi.COUNT, this::count)
+                .add(RegionApi.OF_STORE, this::ofStore)
+                .add(RegionApi.OF_KEYSPACE, this::ofKeyspace)
+                .add(RegionApi.SIBLINGS, this::siblings)
+                .add(RegionApi.HOLES, this::holes)
+                .add(RegionApi.SIZE_HISTOGRAM, histogram(1, Region::sizeMib))
+                .add(RegionApi.KEYS_HISTOGRAM, histogram(KEYS_BOUND_MIN, Region::keys))
                 .add(
-                        "GET",
-                        "/regions/writequery",
+                        RegionApi.TOP.at("writequery"),
                         largest(region -> region.flow().writtenQueries()))
-                .add("GET", "/regions/readquery", largest(RegionEndpoints::readQueries));
+                .add(RegionApi.TOP.at("readquery"), largest(RegionEndpoints::readQueries));
         for (RegionMeasure measure : RegionMeasure.values()) {
-            routes.add("GET", "/regions/" + measure.route(), largest(measure::of));
+            routes.add(RegionApi.TOP.at(measure.route()), largest(measure::of));
         }
     }
 
@@ -191,10 +191,7 @@ public final class RegionEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> count(HttpCall call, List<String> variables) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("count", (long) cluster.regions().size());
-        json.put("regions", null);
-        return done(HttpResponses.tree(200, json));
+        return done(HttpResponses.ok(new RegionApi.RegionCount(cluster.regions().size(), null)));
     }
 
     private CompletionStage<HttpReply> ofStore(HttpCall call, List<String> variables) {

@@ -1,12 +1,11 @@
 package org.pdtoolkit.pdapi.http.region;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.net.port.HttpField;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.schedule.query.RegionQuery;
@@ -62,21 +61,10 @@ final class RegionListPublisher {
                 200,
                 FIELDS,
                 new JsonListPublisher<>(
-                        "{\"ranges\":[", runs, RegionListPublisher::write, writers));
-    }
-
-    private static void write(JsonGenerator json, RegionRun run) throws IOException {
-        HexFormat hex = HexFormat.of().withUpperCase();
-        json.writeStartObject();
-        json.writeStringField("start_key", hex.formatHex(run.span().start().toArray()));
-        json.writeStringField("end_key", hex.formatHex(run.span().end().toArray()));
-        json.writeNumberField("count", run.regions());
-        json.writeNumberField("unreported", run.unreported());
-        json.writeNumberField("size_mib", run.sizeMib());
-        json.writeNumberField("keys", run.keys());
-        json.writeNumberField("write_rate", run.write());
-        json.writeNumberField("read_rate", run.read());
-        json.writeEndObject();
+                        "{\"ranges\":[",
+                        runs,
+                        (json, run) -> ApiJson.write(RegionApi.Run.of(run), json),
+                        writers));
     }
 
     private static HttpReply reply(

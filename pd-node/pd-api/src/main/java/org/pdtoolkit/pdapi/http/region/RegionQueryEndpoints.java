@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -44,7 +45,7 @@ public final class RegionQueryEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, known).add("GET", "/regions/query", this::query);
+        new ClusterRoutes(router, known).add(RegionApi.QUERY, this::query);
     }
 
     private CompletionStage<HttpReply> query(HttpCall call, List<String> variables) {

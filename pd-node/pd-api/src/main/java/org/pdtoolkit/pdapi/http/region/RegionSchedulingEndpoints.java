@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.pdtoolkit.api.RegionApi;
+import org.pdtoolkit.api.SchedulingApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.operator.RegionRequests;
 import org.pdtoolkit.kv.KvException;
@@ -46,11 +48,11 @@ public final class RegionSchedulingEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .add("POST", "/regions/accelerate-schedule", this::accelerate)
-                .add("POST", "/regions/accelerate-schedule/batch", this::accelerateAll)
-                .add("POST", "/regions/scatter", this::scatter)
-                .add("POST", "/regions/split", this::split)
-                .addUnchecked("POST", "/operators", this::operator);
+                .add(RegionApi.ACCELERATE, this::accelerate)
+                .add(RegionApi.ACCELERATE_BATCH, this::accelerateAll)
+                .add(RegionApi.SCATTER, this::scatter)
+                .add(RegionApi.SPLIT, this::split)
+                .addUnchecked(SchedulingApi.ADD_OPERATOR, this::operator);
     }
 
     private CompletionStage<HttpReply> accelerate(HttpCall call, List<String> variables) {

@@ -1,10 +1,10 @@
 package org.pdtoolkit.pdapi.http.region;
 
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import org.pdtoolkit.api.RegionApi.RangeStatistics;
 import org.pdtoolkit.cluster.region.RegionStatistics.HotLoads;
 import org.pdtoolkit.cluster.region.RegionStatistics.PeerKey;
 import org.pdtoolkit.schedule.hot.Loads;
@@ -42,7 +42,7 @@ final class RegionStats {
     private final Map<Long, Totals> peers = new HashMap<>();
 
     /** The per-store loads, by JSON field name and then by store id. */
-    private final Map<String, Map<String, Object>> stores = new TreeMap<>();
+    private final Map<String, Map<String, Long>> stores = new TreeMap<>();
 
     /** The totals of the leaders or of all peers on one store. */
     private static final class Totals {
@@ -62,7 +62,7 @@ final class RegionStats {
     }
 
     /** Returns statistics that contain only the region count. */
-    static Map<String, Object> ofCount(long regions) {
+    static RangeStatistics ofCount(long regions) {
         RegionStats sums = new RegionStats(null);
         sums.regions = regions;
         return sums.json(false);
@@ -73,7 +73,7 @@ final class RegionStats {
      *
      * @param hot the stores to include and their loads, or null to omit load statistics
      */
-    static Map<String, Object> of(RegionReader regions, KeySpan span, HotLoads hot) {
+    static RangeStatistics of(RegionReader regions, KeySpan span, HotLoads hot) {
         RegionStats sums = new RegionStats(hot);
         if (hot != null) {
             hot.engines().keySet().forEach(sums::initStore);
@@ -143,48 +143,52 @@ final class RegionStats {
     }
 
     private void add(String name, String store, long more) {
-        stores.computeIfAbsent(name, key -> new TreeMap<>())
-                .merge(store, more, (one, other) -> (Long) one + (Long) other);
+        stores.computeIfAbsent(name, key -> new TreeMap<>()).merge(store, more, Long::sum);
     }
 
     /**
-     * Returns the statistics as a JSON tree.
+     * Returns the response.
      *
      * @param withStores whether to include the per-store totals; false if only the region count was
      *     requested
      */
-    private Map<String, Object> json(boolean withStores) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("count", regions);
-        json.put("empty_count", empty);
-        json.put("storage_size", mib);
-        json.put("user_storage_size", kvMib);
-        json.put("user_columnar_storage_size", columnarMib);
-        json.put("storage_keys", keys);
-        json.put("store_leader_count", withStores ? byStore(leaders, sum -> sum.count) : null);
-        json.put("store_peer_count", withStores ? byStore(peers, sum -> sum.count) : null);
-        json.put("store_leader_size", withStores ? byStore(leaders, sum -> sum.mib) : null);
-        json.put("store_leader_keys", withStores ? byStore(leaders, sum -> sum.keys) : null);
-        json.put("store_peer_size", withStores ? byStore(peers, sum -> sum.mib) : null);
-        if (!peers.isEmpty()) {
-            json.put("store_peer_keys", byStore(peers, sum -> sum.keys));
-        }
+    private RangeStatistics json(boolean withStores) {
+        Map<String, String> engines = hot == null ? null : new TreeMap<>();
         if (hot != null) {
-            for (String lead : new String[] {WRITES, LEADER_READS, PEER_READS}) {
-                for (String what : new String[] {"bytes", "keys", "query"}) {
-                    json.put(lead + what, stores.getOrDefault(lead + what, Map.of()));
-                }
-            }
-            Map<String, Object> engines = new TreeMap<>();
             hot.engines().forEach((id, name) -> engines.put(Long.toUnsignedString(id), name));
-            json.put("store_engine", engines);
         }
-        return json;
+        return new RangeStatistics(
+                regions,
+                empty,
+                mib,
+                kvMib,
+                columnarMib,
+                keys,
+                withStores ? byStore(leaders, sum -> sum.count) : null,
+                withStores ? byStore(peers, sum -> sum.count) : null,
+                withStores ? byStore(leaders, sum -> sum.mib) : null,
+                withStores ? byStore(leaders, sum -> sum.keys) : null,
+                withStores ? byStore(peers, sum -> sum.mib) : null,
+                byStore(peers, sum -> sum.keys),
+                load(WRITES + "bytes"),
+                load(WRITES + "keys"),
+                load(WRITES + "query"),
+                load(LEADER_READS + "bytes"),
+                load(LEADER_READS + "keys"),
+                load(LEADER_READS + "query"),
+                load(PEER_READS + "bytes"),
+                load(PEER_READS + "keys"),
+                load(PEER_READS + "query"),
+                engines);
     }
 
-    private static Map<String, Object> byStore(
+    private Map<String, Long> load(String name) {
+        return hot == null ? null : stores.getOrDefault(name, Map.of());
+    }
+
+    private static Map<String, Long> byStore(
             Map<Long, Totals> totals, ToLongFunction<Totals> field) {
-        Map<String, Object> json = new TreeMap<>();
+        Map<String, Long> json = new TreeMap<>();
         totals.forEach((id, sum) -> json.put(Long.toUnsignedString(id), field.applyAsLong(sum)));
         return json;
     }

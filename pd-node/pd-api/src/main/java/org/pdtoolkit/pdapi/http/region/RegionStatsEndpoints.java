@@ -3,6 +3,7 @@ package org.pdtoolkit.pdapi.http.region;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.RegionApi;
 import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -49,8 +50,8 @@ public final class RegionStatsEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .add("GET", "/stats/region", this::stats)
-                .add("GET", "/stats/ranges", this::ranges);
+                .add(RegionApi.STATS, this::stats)
+                .add(RegionApi.RANGE_STATS, this::ranges);
     }
 
     private CompletionStage<HttpReply> ranges(HttpCall call, List<String> variables) {

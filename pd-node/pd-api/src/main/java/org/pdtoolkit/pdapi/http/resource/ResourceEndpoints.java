@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.ResourceApi;
 import org.pdtoolkit.cluster.keyspace.KeyspaceDirectory;
 import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.resource.GroupId;
@@ -45,7 +46,6 @@ public final class ResourceEndpoints implements HttpEndpoints {
      */
     private static final String CONFIG = Router.RESOURCE_ROOT + "api/v1/config";
 
-    private static final String SERVICE_LIMIT = CONFIG + "/keyspace/service-limit";
     private static final String RATE = "service_limit";
     private static final String DONE = "Success!";
 
@@ -65,17 +65,17 @@ public final class ResourceEndpoints implements HttpEndpoints {
         // Respond to a GET of the bare prefix with 500. PD returns the configuration of the
         // resource manager microservice there, but pd-node has no such microservice.
         router.add("GET", CONFIG, (call, variables) -> V2Api.done(HttpReply.empty(500)))
-                .add("GET", CONFIG + "/controller", endpoint((call, variables) -> controller()))
-                .add("POST", CONFIG + "/controller", endpoint(this::setController))
-                .add("GET", CONFIG + "/groups", endpoint(this::list))
-                .add("GET", CONFIG + "/group/{name}", endpoint(this::one))
-                .add("POST", CONFIG + "/group", endpoint(this::create))
-                .add("PUT", CONFIG + "/group", endpoint(this::change))
-                .add("DELETE", CONFIG + "/group/{name}", endpoint(this::delete));
-        for (String path : List.of(SERVICE_LIMIT, SERVICE_LIMIT + "/{keyspace}")) {
-            router.add("GET", path, endpoint(this::serviceLimit))
-                    .add("POST", path, endpoint(this::setServiceLimit));
-        }
+                .add(ResourceApi.CONTROLLER, endpoint((call, variables) -> controller()))
+                .add(ResourceApi.SET_CONTROLLER, endpoint(this::setController))
+                .add(ResourceApi.GROUPS, endpoint(this::list))
+                .add(ResourceApi.GROUP, endpoint(this::one))
+                .add(ResourceApi.CREATE_GROUP, endpoint(this::create))
+                .add(ResourceApi.UPDATE_GROUP, endpoint(this::change))
+                .add(ResourceApi.DELETE_GROUP, endpoint(this::delete))
+                .add(ResourceApi.LIMIT, endpoint(this::serviceLimit))
+                .add(ResourceApi.SET_LIMIT, endpoint(this::setServiceLimit))
+                .add(ResourceApi.KEYSPACE_LIMIT, endpoint(this::serviceLimit))
+                .add(ResourceApi.SET_KEYSPACE_LIMIT, endpoint(this::setServiceLimit));
     }
 
     private static HttpReply text(int status, String text) {

@@ -8,13 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.KeyspaceApi;
 import org.pdtoolkit.bytes.Bytes;
-import org.pdtoolkit.cluster.rule.AffinityRecords;
 import org.pdtoolkit.cluster.rule.AffinityRequests;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.BadRequestException;
-import org.pdtoolkit.net.rest.GoJson;
 import org.pdtoolkit.net.rest.GoNumbers;
 import org.pdtoolkit.net.rest.HttpEndpoints;
 import org.pdtoolkit.net.rest.Query;
@@ -35,7 +34,6 @@ import org.pdtoolkit.wire.GroupErrors;
 public final class AffinityEndpoints implements HttpEndpoints {
     private static final Map<String, String> RANGES =
             Map.of("ranges", "[]handlers.AffinityKeyRange");
-    private static final String GROUPS = Router.V2_ROOT + "/affinity-groups";
     private static final String LIST = "affinity_groups";
 
     private final PdCluster bootstrap;
@@ -50,28 +48,32 @@ public final class AffinityEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        router.add("GET", GROUPS, V2Api.requireBootstrapped(bootstrap, this::list))
-                .add("POST", GROUPS, V2Api.requireBootstrapped(bootstrap, this::createOrDelete))
-                .add("PATCH", GROUPS, V2Api.requireBootstrapped(bootstrap, this::modifyRanges))
-                .add("GET", GROUPS + "/{id}", V2Api.requireBootstrapped(bootstrap, this::get))
-                .add("PUT", GROUPS + "/{id}", V2Api.requireBootstrapped(bootstrap, this::place))
+        router.add(KeyspaceApi.AFFINITY_GROUPS, V2Api.requireBootstrapped(bootstrap, this::list))
                 .add(
-                        "DELETE",
-                        GROUPS + "/{id}",
+                        KeyspaceApi.CREATE_AFFINITY_GROUPS,
+                        V2Api.requireBootstrapped(bootstrap, this::createOrDelete))
+                .add(
+                        KeyspaceApi.SET_AFFINITY_RANGES,
+                        V2Api.requireBootstrapped(bootstrap, this::modifyRanges))
+                .add(KeyspaceApi.AFFINITY_GROUP, V2Api.requireBootstrapped(bootstrap, this::get))
+                .add(
+                        KeyspaceApi.SET_AFFINITY_STORES,
+                        V2Api.requireBootstrapped(bootstrap, this::place))
+                .add(
+                        KeyspaceApi.DELETE_AFFINITY_GROUP,
                         V2Api.requireBootstrapped(bootstrap, this::delete));
     }
 
-    private static HttpReply tree(Object shown) {
-        return V2Api.json(json -> GoJson.value(json, shown));
-    }
-
-    private static Map<String, Object> json(AffinityGroups.View view) {
-        Map<String, Object> json = AffinityRecords.toJson(view.group());
-        json.put("phase", phase(view));
-        json.put("range_count", (long) view.ranges());
-        json.put("region_count", (long) view.regions());
-        json.put("affinity_region_count", (long) view.fitting());
-        return json;
+    private static KeyspaceApi.AffinityGroup json(AffinityGroups.View view) {
+        return new KeyspaceApi.AffinityGroup(
+                view.group().id(),
+                view.group().createdSeconds(),
+                view.group().leader(),
+                view.group().voters(),
+                phase(view),
+                view.ranges(),
+                view.regions(),
+                view.fitting());
     }
 
     private static String phase(AffinityGroups.View view) {
@@ -82,9 +84,9 @@ public final class AffinityEndpoints implements HttpEndpoints {
     }
 
     private static HttpReply listReply(List<AffinityGroups.View> views) {
-        Map<String, Object> groups = new TreeMap<>();
+        Map<String, KeyspaceApi.AffinityGroup> groups = new TreeMap<>();
         views.forEach(view -> groups.put(view.group().id(), json(view)));
-        return tree(Map.of(LIST, groups));
+        return V2Api.ok(new KeyspaceApi.AffinityGroups(groups));
     }
 
     private CompletionStage<HttpReply> listByIds(Collection<String> ids) {
@@ -112,7 +114,7 @@ public final class AffinityEndpoints implements HttpEndpoints {
                     if (found.isEmpty()) {
                         throw new ApiException(GroupErrors.AFFINITY_UNKNOWN, id);
                     }
-                    return tree(json(found.get(0)));
+                    return V2Api.ok(json(found.get(0)));
                 });
     }
 
@@ -209,7 +211,7 @@ public final class AffinityEndpoints implements HttpEndpoints {
             throw new ApiException(GroupErrors.AFFINITY_EMPTY, "no group ids provided");
         }
         boolean force = Boolean.TRUE.equals(body.get("force"));
-        return requests.delete(ids, force).thenApply(done -> tree(Map.of("deleted", ids)));
+        return requests.delete(ids, force).thenApply(done -> V2Api.ok(Map.of("deleted", ids)));
     }
 
     private CompletionStage<HttpReply> modifyRanges(HttpCall call, List<String> variables) {
@@ -258,7 +260,8 @@ public final class AffinityEndpoints implements HttpEndpoints {
             stores.forEach(store -> voters.add(store(store)));
         }
         long leader = store(body.get("leader_store_id"));
-        return requests.place(variables.get(0), leader, voters).thenApply(view -> tree(json(view)));
+        return requests.place(variables.get(0), leader, voters)
+                .thenApply(view -> V2Api.ok(json(view)));
     }
 
     private static long store(Object value) {

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.cluster.rule.LabelRequests;
 import org.pdtoolkit.cluster.rule.LabelRuleJson;
 import org.pdtoolkit.net.port.HttpCall;
@@ -31,8 +32,6 @@ import org.pdtoolkit.schedule.rule.RegionLabels;
 
 /** Endpoints that manage region label rules and show the labels of a region. */
 public final class LabelEndpoints implements HttpEndpoints {
-    private static final String RULES = "/config/region-label/rules";
-    private static final String RULE = "/config/region-label/rule";
     private static final Map<String, String> TYPES =
             Map.of(
                     "id", "string",
@@ -69,14 +68,14 @@ public final class LabelEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .add("GET", RULES, (call, v) -> render(labels -> json(labels.all())))
-                .add("PATCH", RULES, this::patch)
-                .add("GET", RULES + "/ids", this::listByIds)
-                .add("GET", RULE + "/{%id}", this::get)
-                .add("POST", RULE, this::set)
-                .add("DELETE", RULE + "/{%id}", this::delete)
-                .add("GET", "/region/id/{id}/labels", this::ofRegion)
-                .add("GET", "/region/id/{id}/label/{key}", this::ofRegionByKey);
+                .add(RuleApi.LABEL_RULES, (call, v) -> render(labels -> json(labels.all())))
+                .add(RuleApi.PATCH_LABEL_RULES, this::patch)
+                .add(RuleApi.LABEL_RULES_BY_ID, this::listByIds)
+                .add(RuleApi.LABEL_RULE, this::get)
+                .add(RuleApi.SET_LABEL_RULE, this::set)
+                .add(RuleApi.DELETE_LABEL_RULE, this::delete)
+                .add(RuleApi.REGION_LABELS, this::ofRegion)
+                .add(RuleApi.REGION_LABEL, this::ofRegionByKey);
     }
 
     private CompletionStage<HttpReply> render(Function<RegionLabels, Object> view) {
@@ -87,7 +86,7 @@ public final class LabelEndpoints implements HttpEndpoints {
     }
 
     private static Object json(List<LabelRule> rules) {
-        return Listings.lazily(rules, LabelRuleJson::toJson);
+        return Listings.lazily(rules, RuleApi.RegionLabelRule::of);
     }
 
     private LabelRule parseRule(Object body, String inside) {
@@ -156,7 +155,7 @@ public final class LabelEndpoints implements HttpEndpoints {
                 .thenApply(rule ->
                         rule == null
                                 ? HttpResponses.tree(404, null)
-                                : HttpResponses.tree(200, LabelRuleJson.toJson(rule)));
+                                : HttpResponses.tree(200, RuleApi.RegionLabelRule.of(rule)));
     }
 
     private CompletionStage<HttpReply> delete(HttpCall call, List<String> variables) {

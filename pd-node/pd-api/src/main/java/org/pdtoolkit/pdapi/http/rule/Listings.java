@@ -22,10 +22,10 @@ final class Listings {
     }
 
     /** Converts each item only when it is written, so that the JSON trees are not all in memory. */
-    static <T> List<Object> lazily(List<T> items, Function<T, Object> toJson) {
+    static <T, R> List<R> lazily(List<T> items, Function<T, R> toJson) {
         return new AbstractList<>() {
             @Override
-            public Object get(int index) {
+            public R get(int index) {
                 return toJson.apply(items.get(index));
             }
 

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.pdtoolkit.api.RuleApi;
 import org.pdtoolkit.bytes.Bytes;
 import org.pdtoolkit.cluster.access.ChangeSummary;
-import org.pdtoolkit.cluster.rule.RuleJson;
 import org.pdtoolkit.cluster.rule.RuleRequests;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -55,37 +55,25 @@ public final class RuleEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .add(
-                        "GET",
-                        "/config/rules",
-                        (call, v) -> renderInBackground(rules -> rules(rules.all())))
-                .add("POST", "/config/rules", ifRulesEnabled(this::setAll))
-                .add("POST", "/config/rules/batch", ifRulesEnabled(this::batch))
-                .add("GET", "/config/rules/group/{group}", this::ofGroup)
-                .add("GET", "/config/rules/region/{region}", ifRulesEnabled(this::ofRegion))
-                .add("GET", "/config/rules/region/{region}/detail", ifRulesEnabled(this::fit))
-                .add("GET", "/config/rules/key/{key}", this::ofKey)
-                .add("GET", "/config/rule/{group}/{id}", this::get)
-                .add("POST", "/config/rule", ifRulesEnabled(this::set))
-                .add("DELETE", "/config/rule/{group}/{id}", this::delete)
-                .add(
-                        "GET",
-                        "/config/rule_groups",
-                        (call, v) -> renderInBackground(RuleEndpoints::groups))
-                .add("GET", "/config/rule_group/{id}", this::group)
-                .add("POST", "/config/rule_group", ifRulesEnabled(this::setGroup))
-                .add("DELETE", "/config/rule_group/{id}", this::deleteGroup)
-                .add(
-                        "GET",
-                        "/config/placement-rule",
-                        (call, v) -> renderInBackground(RuleEndpoints::bundles))
-                .add("POST", "/config/placement-rule", ifRulesEnabled(this::setBundles))
-                .add("GET", "/config/placement-rule/{group}", this::bundle)
-                .add("POST", "/config/placement-rule/{group}", ifRulesEnabled(this::setBundle))
-                .add(
-                        "DELETE",
-                        "/config/placement-rule/{group}",
-                        ifRulesEnabled(this::deleteBundles));
+                .add(RuleApi.RULES, (call, v) -> renderInBackground(rules -> rules(rules.all())))
+                .add(RuleApi.SET_RULES, ifRulesEnabled(this::setAll))
+                .add(RuleApi.BATCH, ifRulesEnabled(this::batch))
+                .add(RuleApi.RULES_OF_GROUP, this::ofGroup)
+                .add(RuleApi.RULES_OF_REGION, ifRulesEnabled(this::ofRegion))
+                .add(RuleApi.FIT, ifRulesEnabled(this::fit))
+                .add(RuleApi.RULES_OF_KEY, this::ofKey)
+                .add(RuleApi.RULE, this::get)
+                .add(RuleApi.SET_RULE, ifRulesEnabled(this::set))
+                .add(RuleApi.DELETE_RULE, this::delete)
+                .add(RuleApi.GROUPS, (call, v) -> renderInBackground(RuleEndpoints::groups))
+                .add(RuleApi.GROUP, this::group)
+                .add(RuleApi.SET_GROUP, ifRulesEnabled(this::setGroup))
+                .add(RuleApi.DELETE_GROUP, this::deleteGroup)
+                .add(RuleApi.BUNDLES, (call, v) -> renderInBackground(RuleEndpoints::bundles))
+                .add(RuleApi.SET_BUNDLES, ifRulesEnabled(this::setBundles))
+                .add(RuleApi.BUNDLE, this::bundle)
+                .add(RuleApi.SET_BUNDLE, ifRulesEnabled(this::setBundle))
+                .add(RuleApi.DELETE_BUNDLE, ifRulesEnabled(this::deleteBundles));
     }
 
     /** Wraps an endpoint so that the request is parsed only if placement rules are enabled. */
@@ -108,22 +96,18 @@ public final class RuleEndpoints implements HttpEndpoints {
                 summary -> HttpResponses.message(200, message).withAttachment(summary));
     }
 
-    private static Object rules(List<Rule> rules) {
-        return Listings.lazily(rules, RuleJson::toJson);
+    private static List<RuleApi.PlacementRule> rules(List<Rule> rules) {
+        return Listings.lazily(rules, RuleApi.PlacementRule::of);
     }
 
     private static Object groups(RuleSet rules) {
-        return Listings.lazily(rules.groups(), RuleJson::toJson);
+        return Listings.lazily(rules.groups(), RuleApi.Group::of);
     }
 
-    private static Map<String, Object> bundle(RuleSet rules, RuleGroup group) {
+    private static RuleApi.Bundle bundle(RuleSet rules, RuleGroup group) {
         List<Rule> own = rules.ofGroup(group.id());
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("group_id", group.id());
-        json.put("group_index", group.index());
-        json.put("group_override", group.override());
-        json.put("rules", own.isEmpty() ? null : rules(own));
-        return json;
+        return new RuleApi.Bundle(
+                group.id(), group.index(), group.override(), own.isEmpty() ? null : rules(own));
     }
 
     private static Object bundles(RuleSet rules) {
@@ -175,7 +159,7 @@ public final class RuleEndpoints implements HttpEndpoints {
         List<Object> fits = new ArrayList<>();
         for (RegionFit.RuleFit one : fit.rules()) {
             Map<String, Object> json = new LinkedHashMap<>();
-            json.put("rule", RuleJson.toJson(one.rule()));
+            json.put("rule", RuleApi.PlacementRule.of(one.rule()));
             json.put("peers", peers(one.peers()));
             json.put("peers-different-role", peers(one.otherRole()));
             json.put("isolation-score", one.isolation());
@@ -209,7 +193,7 @@ public final class RuleEndpoints implements HttpEndpoints {
             if (rule == null) {
                 throw new ApiException(RequestErrors.RULE_UNKNOWN);
             }
-            return RuleJson.toJson(rule);
+            return RuleApi.PlacementRule.of(rule);
         });
     }
 
@@ -224,7 +208,7 @@ public final class RuleEndpoints implements HttpEndpoints {
                     RuleGroup group = rules.group(variables.get(0));
                     return group == null
                             ? HttpResponses.tree(404, null)
-                            : HttpResponses.tree(200, RuleJson.toJson(group));
+                            : HttpResponses.tree(200, RuleApi.Group.of(group));
                 });
     }
 

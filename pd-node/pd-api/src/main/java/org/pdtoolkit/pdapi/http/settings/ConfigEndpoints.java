@@ -1,12 +1,12 @@
 package org.pdtoolkit.pdapi.http.settings;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.pdtoolkit.api.ConfigApi;
 import org.pdtoolkit.cluster.record.ConfigDocument;
 import org.pdtoolkit.cluster.record.InvalidSettingException;
 import org.pdtoolkit.cluster.settings.ConfigItems;
@@ -75,27 +75,25 @@ public final class ConfigEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, cluster)
-                .addUnchecked("GET", "/config", this::whole)
-                .addUnchecked("POST", "/config", this::set)
-                .addUnchecked("GET", "/config/default", (call, variables) -> done(standardConfig()))
-                .addUnchecked("GET", "/config/temporary", this::temporary)
-                .addUnchecked("GET", "/config/schedule", shown(ConfigView::schedule))
-                .addUnchecked("POST", "/config/schedule", this::setSchedule)
-                .addUnchecked("GET", "/config/replicate", section("replication"))
-                .addUnchecked("POST", "/config/replicate", merging("replication", UPDATED))
-                .addUnchecked("GET", "/config/pd-server", section("pd-server"))
-                .addUnchecked("GET", "/config/replication-mode", section("replication-mode"))
+                .addUnchecked(ConfigApi.ALL, this::whole)
+                .addUnchecked(ConfigApi.SET, this::set)
+                .addUnchecked(ConfigApi.DEFAULTS, (call, variables) -> done(standardConfig()))
+                .addUnchecked(ConfigApi.TEMPORARY, this::temporary)
+                .addUnchecked(ConfigApi.SCHEDULE, shown(ConfigView::schedule))
+                .addUnchecked(ConfigApi.SET_SCHEDULE, this::setSchedule)
+                .addUnchecked(ConfigApi.REPLICATION, section("replication"))
+                .addUnchecked(ConfigApi.SET_REPLICATION, merging("replication", UPDATED))
+                .addUnchecked(ConfigApi.PD_SERVER, section("pd-server"))
+                .addUnchecked(ConfigApi.REPLICATION_MODE, section("replication-mode"))
                 .addUnchecked(
-                        "POST",
-                        "/config/replication-mode",
+                        ConfigApi.SET_REPLICATION_MODE,
                         merging("replication-mode", "The replication mode config is updated."))
-                .addUnchecked("GET", "/config/label-property", shown(ConfigView::labelProperties))
-                .addUnchecked("POST", "/config/label-property", this::setLabelProperty)
+                .addUnchecked(ConfigApi.LABEL_PROPERTIES, shown(ConfigView::labelProperties))
+                .addUnchecked(ConfigApi.SET_LABEL_PROPERTY, this::setLabelProperty)
                 .addUnchecked(
-                        "GET",
-                        "/config/cluster-version",
+                        ConfigApi.CLUSTER_VERSION,
                         shown(document -> document.clusterVersion().toString()))
-                .addUnchecked("POST", "/config/cluster-version", this::setClusterVersion);
+                .addUnchecked(ConfigApi.SET_CLUSTER_VERSION, this::setClusterVersion);
     }
 
     private static CompletionStage<HttpReply> done(HttpReply reply) {
@@ -124,17 +122,13 @@ public final class ConfigEndpoints implements HttpEndpoints {
         return config.readTemporary()
                 .thenApply(entries ->
                         entries.entrySet().stream()
-                                .map(entry -> toJson(entry.getKey(), entry.getValue()))
+                                .map(entry -> describe(entry.getKey(), entry.getValue()))
                                 .toList())
-                .thenApply(list -> HttpResponses.tree(200, list));
+                .thenApply(HttpResponses::ok);
     }
 
-    private static Map<String, Object> toJson(String name, TemporarySettings.Entry entry) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", name);
-        json.put("value", String.valueOf(entry.value()));
-        json.put("expires_ms", entry.until());
-        return json;
+    private static ConfigApi.TemporaryValue describe(String name, TemporarySettings.Entry entry) {
+        return new ConfigApi.TemporaryValue(name, String.valueOf(entry.value()), entry.until());
     }
 
     private HttpEndpoint shown(Function<ConfigDocument, Object> view) {

@@ -2,6 +2,7 @@ package org.pdtoolkit.pdapi.http.settings;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.cluster.settings.ConfigItems;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -27,7 +28,7 @@ public final class LogEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, cluster).addUnchecked("POST", "/admin/log", this::set);
+        new ClusterRoutes(router, cluster).addUnchecked(AdminApi.SET_LOG_LEVEL, this::set);
     }
 
     private CompletionStage<HttpReply> set(HttpCall call, List<String> variables) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.cluster.store.StoreChanges;
 import org.pdtoolkit.cluster.store.StoreChanges.NewLimit;
@@ -40,9 +41,9 @@ public final class LimitEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, pdCluster)
-                .add("GET", "/stores/limit", this::all)
-                .add("POST", "/stores/limit", this::setAll)
-                .add("POST", "/store/{id}/limit", this::set);
+                .add(StoreApi.LIMITS, this::all)
+                .add(StoreApi.SET_LIMITS, this::setAll)
+                .add(StoreApi.SET_LIMIT, this::set);
     }
 
     private CompletionStage<HttpReply> all(HttpCall call, List<String> variables) {
@@ -51,7 +52,10 @@ public final class LimitEndpoints implements HttpEndpoints {
         boolean removed = !asked.isEmpty() && GoNumbers.parseBool(asked);
         Map<String, Object> shown = new TreeMap<>();
         changes.limits(removed)
-                .forEach((id, limit) -> shown.put(Long.toUnsignedString(id), limit.toJson()));
+                .forEach((id, limit) ->
+                        shown.put(
+                                Long.toUnsignedString(id),
+                                new StoreApi.Limit(limit.addPeer(), limit.removePeer())));
         return CompletableFuture.completedFuture(HttpResponses.tree(200, shown));
     }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
 import org.pdtoolkit.net.rest.HttpEndpoints;
@@ -39,8 +40,8 @@ public final class LimitSceneEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, cluster)
-                .add("GET", "/stores/limit/scene", this::get)
-                .add("POST", "/stores/limit/scene", this::set);
+                .add(StoreApi.SCENES, this::get)
+                .add(StoreApi.SET_SCENES, this::set);
     }
 
     private Map<String, Long> rates(HttpCall call) {

@@ -1,12 +1,12 @@
 package org.pdtoolkit.pdapi.http.store;
 
-import java.math.BigInteger;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.GcApi;
+import org.pdtoolkit.api.JsonNumber;
 import org.pdtoolkit.cluster.store.ClusterTimestamps;
 import org.pdtoolkit.cluster.store.ClusterTimestamps.MinResolved;
 import org.pdtoolkit.net.port.HttpCall;
@@ -36,8 +36,8 @@ public final class MinResolvedTsEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, pdCluster)
-                .add("GET", "/min-resolved-ts", this::all)
-                .add("GET", "/min-resolved-ts/{id}", this::one);
+                .add(GcApi.MIN_RESOLVED_TS, this::all)
+                .add(GcApi.STORE_MIN_RESOLVED_TS, this::one);
     }
 
     private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
@@ -62,23 +62,18 @@ public final class MinResolvedTsEndpoints implements HttpEndpoints {
     }
 
     private static HttpReply reply(MinResolved found, boolean withStores) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        if (found.persistIntervalMillis() != 0) {
-            json.put("is_real_time", true);
-        }
-        json.put("min_resolved_ts", unsigned(found.timestamp()));
-        json.put("persist_interval", GoDuration.formatMillis(found.persistIntervalMillis()));
-        json.put("stores_min_resolved_ts", withStores ? byText(found.byStore()) : null);
-        return HttpResponses.tree(200, json);
+        return HttpResponses.ok(
+                new GcApi.MinResolvedTs(
+                        found.persistIntervalMillis() != 0,
+                        found.timestamp(),
+                        GoDuration.formatMillis(found.persistIntervalMillis()),
+                        withStores ? byText(found.byStore()) : null));
     }
 
     private static Map<String, Object> byText(Map<Long, Long> stores) {
         Map<String, Object> texts = new TreeMap<>();
-        stores.forEach((id, time) -> texts.put(Long.toUnsignedString(id), unsigned(time)));
+        stores.forEach(
+                (id, time) -> texts.put(Long.toUnsignedString(id), JsonNumber.unsigned(time)));
         return texts;
-    }
-
-    private static BigInteger unsigned(long timestamp) {
-        return new BigInteger(Long.toUnsignedString(timestamp));
     }
 }

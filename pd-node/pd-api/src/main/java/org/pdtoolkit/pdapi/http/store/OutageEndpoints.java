@@ -1,10 +1,10 @@
 package org.pdtoolkit.pdapi.http.store;
 
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.pdtoolkit.api.OutageApi;
 import org.pdtoolkit.cluster.store.OutageQueries;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -37,11 +37,13 @@ public final class OutageEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, pdCluster)
-                .add("GET", "/stores/ok-to-stop", (call, variables) -> okToStop(call))
+                .add(OutageApi.OK_TO_STOP, (call, variables) -> okToStop(call))
                 .add(
-                        "GET",
-                        "/stores/fault-tolerance",
-                        (call, variables) -> scan(List.of(), state -> state.tolerance().json()));
+                        OutageApi.TOLERANCE,
+                        (call, variables) ->
+                                scan(
+                                        List.of(),
+                                        state -> OutageApi.Tolerance.of(state.tolerance())));
     }
 
     private CompletionStage<HttpReply> okToStop(HttpCall call) {
@@ -53,7 +55,9 @@ public final class OutageEndpoints implements HttpEndpoints {
         }
         String within = Query.first(call, "heard_within_ms");
         long withinMillis = within.isEmpty() ? Long.MAX_VALUE : GoNumbers.parseLong(within);
-        return scan(ids(call, "may_stop"), state -> state.okToStop(stores, withinMillis).json());
+        return scan(
+                ids(call, "may_stop"),
+                state -> OutageApi.Verdict.of(state.okToStop(stores, withinMillis)));
     }
 
     private static List<Long> ids(HttpCall call, String name) {
@@ -61,7 +65,7 @@ public final class OutageEndpoints implements HttpEndpoints {
     }
 
     private CompletionStage<HttpReply> scan(
-            List<Long> mayStop, Function<ClusterSnapshot, Map<String, Object>> check) {
+            List<Long> mayStop, Function<ClusterSnapshot, Record> check) {
         return queries.snapshot(mayStop)
                 .thenCompose(
                         state -> readers.submit(() -> HttpResponses.tree(200, check.apply(state))));

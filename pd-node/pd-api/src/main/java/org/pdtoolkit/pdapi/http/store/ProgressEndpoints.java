@@ -1,11 +1,10 @@
 package org.pdtoolkit.pdapi.http.store;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.cluster.store.StoreQueries;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -32,7 +31,7 @@ public final class ProgressEndpoints implements HttpEndpoints {
 
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, pdCluster).add("GET", "/stores/progress", this::progress);
+        new ClusterRoutes(router, pdCluster).add(StoreApi.PROGRESS, this::progress);
     }
 
     private CompletionStage<HttpReply> progress(HttpCall call, List<String> variables) {
@@ -67,14 +66,12 @@ public final class ProgressEndpoints implements HttpEndpoints {
     private static HttpReply json(Optional<StoreProgress> found, long store, String asked) {
         StoreProgress progress =
                 found.orElseThrow(() -> new ApiException(RequestErrors.PROGRESS_MISSING, asked));
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("action", text(progress.action()));
-        if (store != 0) {
-            json.put("store_id", store);
-        }
-        json.put("progress", progress.done());
-        json.put("current_speed", progress.mibPerSecond());
-        json.put("left_seconds", progress.secondsLeft());
-        return HttpResponses.tree(200, json);
+        return HttpResponses.ok(
+                new StoreApi.Progress(
+                        text(progress.action()),
+                        store,
+                        progress.done(),
+                        progress.mibPerSecond(),
+                        progress.secondsLeft()));
     }
 }

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import org.pdtoolkit.api.AdminApi;
 import org.pdtoolkit.cluster.store.RecoveryRequests;
 import org.pdtoolkit.net.port.HttpCall;
 import org.pdtoolkit.net.port.HttpReply;
@@ -33,7 +33,7 @@ import org.pdtoolkit.wire.RequestErrors;
  * <p>Source: {@code server/api/unsafe_operation.go} in PD.
  */
 public final class RecoveryEndpoints implements HttpEndpoints {
-    public static final String PATH = "/admin/unsafe/remove-failed-stores";
+
     private static final String ACCEPTED = "Request has been accepted.";
     private static final long TIMEOUT_SECONDS = 600;
 
@@ -70,9 +70,9 @@ public final class RecoveryEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, pdCluster)
-                .add("POST", PATH, this::start)
-                .add("POST", PATH + "/abort", this::abort)
-                .add("GET", PATH + "/show", this::show);
+                .add(AdminApi.REMOVE_FAILED_STORES, this::start)
+                .add(AdminApi.ABORT_RECOVERY, this::abort)
+                .add(AdminApi.RECOVERY, this::show);
     }
 
     private CompletionStage<HttpReply> start(HttpCall call, List<String> variables) {
@@ -155,26 +155,23 @@ public final class RecoveryEndpoints implements HttpEndpoints {
 
     private CompletionStage<HttpReply> show(HttpCall call, List<String> variables) {
         return requests.show()
-                .thenApply(events -> {
-                    List<Object> json = new ArrayList<>();
-                    events.forEach(event -> json.add(json(event)));
-                    if (events.isEmpty()) {
-                        json.add(Map.of("info", "No on-going recovery."));
-                    }
-                    return HttpResponses.tree(200, json);
-                });
+                .thenApply(events ->
+                        HttpResponses.ok(
+                                events.isEmpty()
+                                        ? List.of(
+                                                new AdminApi.RecoveryStage(
+                                                        "No on-going recovery.",
+                                                        "",
+                                                        Map.of(),
+                                                        List.of()))
+                                        : events.stream().map(this::describe).toList()));
     }
 
-    private Map<String, Object> json(Event event) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("info", event.info());
-        json.put("time", TIME.format(Instant.ofEpochMilli(times.unix(event.at()))));
-        if (!event.actions().isEmpty()) {
-            json.put("actions", event.actions());
-        }
-        if (!event.details().isEmpty()) {
-            json.put("details", event.details());
-        }
-        return json;
+    private AdminApi.RecoveryStage describe(Event event) {
+        return new AdminApi.RecoveryStage(
+                event.info(),
+                TIME.format(Instant.ofEpochMilli(times.unix(event.at()))),
+                event.actions(),
+                event.details());
     }
 }

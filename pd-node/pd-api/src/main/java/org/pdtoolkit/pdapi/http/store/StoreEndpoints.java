@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.cluster.record.LabelFormat;
 import org.pdtoolkit.cluster.record.ValueRange;
 import org.pdtoolkit.cluster.store.StoreChanges;
@@ -51,29 +53,30 @@ public final class StoreEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, pdCluster)
-                .add("GET", "/store/{id}", this::one)
-                .add("DELETE", "/store/{id}", this::remove)
-                .add("POST", "/store/{id}/state", this::setState)
-                .add("POST", "/store/{id}/label", this::label)
-                .add("DELETE", "/store/{id}/label", this::deleteLabel)
-                .add("POST", "/store/{id}/weight", this::setWeights)
-                .add("GET", "/stores", this::all)
-                .add("GET", "/stores/check", this::byStateName)
-                .add("DELETE", "/stores/remove-tombstone", this::removeTombstones)
-                .add("GET", "/labels", this::labels)
-                .add("GET", "/labels/stores", this::byLabel);
+                .add(StoreApi.STORE, this::one)
+                .add(StoreApi.DELETE, this::remove)
+                .add(StoreApi.SET_STATE, this::setState)
+                .add(StoreApi.SET_LABELS, this::label)
+                .add(StoreApi.DELETE_LABEL, this::deleteLabel)
+                .add(StoreApi.SET_WEIGHT, this::setWeights)
+                .add(StoreApi.STORES, this::all)
+                .add(StoreApi.IN_STATE, this::byStateName)
+                .add(StoreApi.REMOVE_TOMBSTONES, this::removeTombstones)
+                .add(StoreApi.LABELS, this::labels)
+                .add(StoreApi.WITH_LABEL, this::byLabel);
     }
 
     private CompletionStage<HttpReply> one(HttpCall call, List<String> variables) {
         long id = GoNumbers.parsePathId(variables.get(0));
-        return stores.status(id).thenApply(store -> HttpResponses.tree(200, StoreJson.of(store)));
+        return stores.status(id).thenApply(store -> HttpResponses.ok(StoreJson.of(store)));
     }
 
     private CompletionStage<HttpReply> listed(Predicate<StoreStatus> wanted) {
         return stores.all()
                 .thenApply(all ->
-                        HttpResponses.tree(
-                                200, StoreJson.list(all.stream().filter(wanted).toList())));
+                        HttpResponses.ok(
+                                StoreJson.list(
+                                        all.stream().filter(wanted).toList(), null, List.of())));
     }
 
     private CompletionStage<HttpReply> all(HttpCall call, List<String> variables) {
@@ -90,29 +93,20 @@ public final class StoreEndpoints implements HttpEndpoints {
                 store -> shown.contains((long) store.meta().getStateValue());
         // The parameter lets a client distinguish "none" from a server that does not track them.
         boolean always = Query.has(call, "unregistered");
-        return stores.all()
-                .thenCombine(
-                        stores.unregistered(),
-                        (all, unregistered) -> {
-                            Map<String, Object> json =
-                                    StoreJson.list(all.stream().filter(wanted).toList());
-                            if (always || !unregistered.isEmpty()) {
-                                json.put(
-                                        "unregistered_stores",
-                                        unregistered.stream().map(StoreJson::of).toList());
-                            }
-                            return json;
-                        })
+        CompletableFuture<List<StoreStatus>> all = stores.all();
+        return stores.unregistered()
                 .thenCombine(
                         stores.refused(),
-                        (json, refused) -> {
-                            if (!refused.isEmpty()) {
-                                json.put(
-                                        "refused_stores",
-                                        refused.stream().map(StoreJson::of).toList());
-                            }
-                            return HttpResponses.tree(200, json);
-                        });
+                        (unregistered, refused) ->
+                                all.thenApply(known ->
+                                        HttpResponses.ok(
+                                                StoreJson.list(
+                                                        known.stream().filter(wanted).toList(),
+                                                        always || !unregistered.isEmpty()
+                                                                ? unregistered
+                                                                : null,
+                                                        refused))))
+                .thenCompose(reply -> reply);
     }
 
     /**

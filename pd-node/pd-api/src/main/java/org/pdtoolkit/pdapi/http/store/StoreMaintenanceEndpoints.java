@@ -1,13 +1,16 @@
 package org.pdtoolkit.pdapi.http.store;
 
-import java.math.BigInteger;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.pdtoolkit.api.ApiJson;
+import org.pdtoolkit.api.InvalidJsonException;
+import org.pdtoolkit.api.JsonNumber;
+import org.pdtoolkit.api.OutageApi;
+import org.pdtoolkit.api.OutageApi.MaintenanceRequest;
+import org.pdtoolkit.api.OutageApi.StoreInMaintenance;
+import org.pdtoolkit.api.RecordField;
 import org.pdtoolkit.cluster.store.MaintenanceRequests;
 import org.pdtoolkit.cluster.store.MaintenanceRequests.Begin;
 import org.pdtoolkit.cluster.store.MaintenanceRequests.Outcome;
@@ -36,9 +39,7 @@ import org.pdtoolkit.wire.RequestErrors;
  * the named owners. Times are Unix seconds.
  */
 public final class StoreMaintenanceEndpoints implements HttpEndpoints {
-    private static final String PATH = "/stores/maintenance";
-    private static final Set<String> FIELDS =
-            Set.of("store_ids", "duration", "who", "force", "allow_tiflash_outage", "allow_async");
+
     private static final long MILLIS_MIN = 1_000;
     private static final long MILLIS_MAX = TimeUnit.DAYS.toMillis(7);
     private static final int WHO_CHARS_MAX = 256;
@@ -54,37 +55,46 @@ public final class StoreMaintenanceEndpoints implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
         new ClusterRoutes(router, bootstrap)
-                .add("GET", PATH, (call, variables) -> list())
-                .add("POST", PATH, (call, variables) -> begin(call))
-                .add("DELETE", PATH, (call, variables) -> end(call));
+                .add(OutageApi.MAINTENANCE, (call, variables) -> list())
+                .add(OutageApi.BEGIN_MAINTENANCE, (call, variables) -> begin(call))
+                .add(OutageApi.END_MAINTENANCE, (call, variables) -> end(call));
     }
 
     private CompletionStage<HttpReply> list() {
         return requests.list()
-                .thenApply(stores -> HttpResponses.tree(200, Map.of("stores", json(stores))));
+                .thenApply(
+                        stores -> HttpResponses.ok(new OutageApi.Maintenances(describe(stores))));
     }
 
     private CompletionStage<HttpReply> begin(HttpCall call) {
-        Map<String, Object> body = JsonBody.object(call);
-        if (!FIELDS.containsAll(body.keySet())) {
-            throw invalid(
-                    "body",
-                    "only the fields store_ids, duration, who, force, allow_tiflash_outage,"
-                            + " allow_async");
+        MaintenanceRequest body = parse(JsonBody.object(call));
+        if (body.storeIds().isEmpty()) {
+            throw invalid("store_ids", "a list of one or more store ids");
         }
-        boolean force = flag(body, "force");
         List<Cause> accepted =
-                flag(body, "allow_tiflash_outage")
-                        ? List.of(Cause.LAST_TIFLASH_REPLICA)
-                        : List.of();
+                body.allowTiflashOutage() ? List.of(Cause.LAST_TIFLASH_REPLICA) : List.of();
         Begin request =
                 new Begin(
-                        storeIds(body.get("store_ids")),
-                        millis(body.get("duration")),
-                        who(call, body.get("who")),
-                        force ? List.of(Cause.values()) : accepted,
-                        flag(body, "allow_async"));
+                        body.storeIds(),
+                        millis(body.duration()),
+                        who(call, body.who()),
+                        body.force() ? List.of(Cause.values()) : accepted,
+                        body.allowAsync());
         return requests.begin(request).thenApply(StoreMaintenanceEndpoints::reply);
+    }
+
+    /** Refuses an unknown field, because a misspelled one would change what the request means. */
+    private static MaintenanceRequest parse(Map<String, Object> body) {
+        List<String> known =
+                RecordField.of(MaintenanceRequest.class).stream().map(RecordField::name).toList();
+        if (!known.containsAll(body.keySet())) {
+            throw invalid("body", "only the fields " + String.join(", ", known));
+        }
+        try {
+            return ApiJson.convert(MaintenanceRequest.class, body);
+        } catch (InvalidJsonException e) {
+            throw invalid("body", "other types: " + e.getMessage());
+        }
     }
 
     private CompletionStage<HttpReply> end(HttpCall call) {
@@ -94,33 +104,17 @@ public final class StoreMaintenanceEndpoints implements HttpEndpoints {
             throw invalid("query", "at least one store_id");
         }
         return requests.end(ids, Query.values(call, "who"))
-                .thenApply(ended -> HttpResponses.tree(200, Map.of("ended", unsigned(ended))));
+                .thenApply(ended ->
+                        HttpResponses.ok(
+                                Map.of(
+                                        "ended",
+                                        ended.stream().map(JsonNumber::unsigned).toList())));
     }
 
-    private static List<Long> storeIds(Object json) {
-        ApiException invalid = invalid("store_ids", "a list of one or more store ids");
-        if (!(json instanceof List<?> values) || values.isEmpty()) {
-            throw invalid;
-        }
-        List<Long> ids = new ArrayList<>();
-        for (Object value : values) {
-            if (value instanceof Long id && id >= 0) {
-                ids.add(id);
-            } else if (value instanceof BigInteger id
-                    && id.signum() > 0
-                    && id.bitLength() <= Long.SIZE) {
-                ids.add(id.longValue());
-            } else {
-                throw invalid;
-            }
-        }
-        return ids;
-    }
-
-    private static long millis(Object json) {
+    private static long millis(String duration) {
         long millis;
         try {
-            millis = json instanceof String text ? GoDuration.parseMillis(text) : 0;
+            millis = GoDuration.parseMillis(duration);
         } catch (IllegalArgumentException e) {
             millis = 0;
         }
@@ -130,13 +124,13 @@ public final class StoreMaintenanceEndpoints implements HttpEndpoints {
         return millis;
     }
 
-    private static String who(HttpCall call, Object json) {
-        if (json == null || json.equals("")) {
+    private static String who(HttpCall call, String name) {
+        if (name.isEmpty()) {
             return call.field("X-Forwarded-For")
                     .filter(StoreMaintenanceEndpoints::printable)
                     .orElse(call.client().getHostString());
         }
-        if (json instanceof String name && printable(name)) {
+        if (printable(name)) {
             return name;
         }
         throw invalid("who", "one line of at most " + WHO_CHARS_MAX + " characters");
@@ -146,70 +140,53 @@ public final class StoreMaintenanceEndpoints implements HttpEndpoints {
         return name.length() <= WHO_CHARS_MAX && name.chars().noneMatch(Character::isISOControl);
     }
 
-    private static boolean flag(Map<String, Object> body, String name) {
-        if (body.getOrDefault(name, false) instanceof Boolean value) {
-            return value;
-        }
-        throw invalid(name, "true or false");
-    }
-
     private static ApiException invalid(String name, String expected) {
         return new ApiException(RequestErrors.MAINTENANCE_INVALID, name, expected);
     }
 
     private static HttpReply reply(Outcome outcome) {
-        Map<String, Object> json = new LinkedHashMap<>();
+        record Refusal(String error, OutageApi.Verdict verdict) {}
         OutageVerdict refusal = outcome.refusal();
-        if (refusal != null) {
-            ApiException error =
-                    new ApiException(
-                            RequestErrors.MAINTENANCE_UNSAFE,
-                            OutageVerdict.storeNames(refusal.stores()),
-                            refusal.reasons());
-            json.put("error", error.getMessage());
-            json.put("verdict", refusal.json());
-            return HttpResponses.tree(409, json).withError(error.row());
+        if (refusal == null) {
+            return HttpResponses.ok(
+                    new OutageApi.MaintenanceBegun(
+                            describe(outcome.stores()), outcome.renewed(), outcome.warnings()));
         }
-        json.put("stores", json(outcome.stores()));
-        json.put("renewed", unsigned(outcome.renewed()));
-        json.put("warnings", outcome.warnings());
-        return HttpResponses.tree(200, json);
+        ApiException error =
+                new ApiException(
+                        RequestErrors.MAINTENANCE_UNSAFE,
+                        OutageVerdict.storeNames(refusal.stores()),
+                        refusal.reasons());
+        return HttpResponses.tree(
+                        409, new Refusal(error.getMessage(), OutageApi.Verdict.of(refusal)))
+                .withError(error.row());
     }
 
-    private static List<Map<String, Object>> json(List<Status> stores) {
-        return stores.stream().map(StoreMaintenanceEndpoints::json).toList();
+    private static List<StoreInMaintenance> describe(List<Status> stores) {
+        return stores.stream().map(StoreMaintenanceEndpoints::describe).toList();
     }
 
-    private static Map<String, Object> json(Status status) {
+    private static StoreInMaintenance describe(Status status) {
         Progress progress = status.progress();
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("store_id", unsigned(status.store().id()));
-        json.put("address", status.store().address());
-        json.put("since", status.maintenance().sinceMillis() / 1_000);
-        json.put("expires", status.maintenance().expiresMillis() / 1_000);
-        json.put("left_seconds", status.leftMillis() / 1_000);
-        json.put("who", status.maintenance().who());
-        json.put("start_timestamp_at_begin", status.maintenance().startSeconds());
-        json.put("start_timestamp", status.store().startSeconds());
-        json.put("last_heartbeat", status.lastHeartbeatMillis() / 1_000);
-        json.put("leader_count", (long) progress.leaders());
-        json.put("leaders_moved", progress.leadersMoved());
-        json.put("connected", progress.connected());
-        json.put("restarted", progress.restarted());
-        json.put("busy", progress.busy());
-        json.put("region_count", (long) progress.regions());
-        json.put("lagging_regions", (long) progress.lagging());
-        json.put("unconfirmed_regions", (long) progress.unconfirmed());
-        json.put("caught_up", progress.caughtUp());
-        json.put("holds_async", status.maintenance().holdsAsync());
-        return json;
-    }
-
-    private static List<BigInteger> unsigned(List<Long> ids) {
-        return ids.stream().map(StoreMaintenanceEndpoints::unsigned).toList();
-    }
-
-    private static BigInteger unsigned(long id) {
-        return new BigInteger(Long.toUnsignedString(id));
+        return new StoreInMaintenance(
+                status.store().id(),
+                status.store().address(),
+                status.maintenance().sinceMillis() / 1_000,
+                status.maintenance().expiresMillis() / 1_000,
+                status.leftMillis() / 1_000,
+                status.maintenance().who(),
+                status.maintenance().startSeconds(),
+                status.store().startSeconds(),
+                status.lastHeartbeatMillis() / 1_000,
+                progress.leaders(),
+                progress.leadersMoved(),
+                progress.connected(),
+                progress.restarted(),
+                progress.busy(),
+                progress.regions(),
+                progress.lagging(),
+                progress.unconfirmed(),
+                progress.caughtUp(),
+                status.maintenance().holdsAsync());
     }
 }

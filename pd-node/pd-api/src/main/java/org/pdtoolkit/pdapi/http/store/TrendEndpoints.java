@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.pdtoolkit.api.StoreApi;
 import org.pdtoolkit.cluster.operator.StoreMoves;
 import org.pdtoolkit.cluster.region.RegionStatistics;
 import org.pdtoolkit.cluster.region.RegionStatistics.HotList;
@@ -36,7 +37,7 @@ public record TrendEndpoints(
         implements HttpEndpoints {
     @Override
     public void addTo(Router router) {
-        new ClusterRoutes(router, bootstrap).add("GET", "/trend", this::trend);
+        new ClusterRoutes(router, bootstrap).add(StoreApi.TREND, this::trend);
     }
 
     private CompletionStage<HttpReply> trend(HttpCall call, List<String> variables) {
@@ -91,7 +92,12 @@ public record TrendEndpoints(
         json.put("available", store.stats().getAvailable());
         json.put("region_count", store.regions().count());
         json.put("leader_count", store.leaders().count());
-        StoreJson.times(json, store.meta());
+        StoreJson.Times times = StoreJson.Times.of(store.meta());
+        json.put("start_ts", times.start());
+        json.put("last_heartbeat_ts", times.lastHeartbeat());
+        if (!times.uptime().isEmpty()) {
+            json.put("uptime", times.uptime());
+        }
         putFlows(json, "hot_write", id, writes);
         putFlows(json, "hot_read", id, reads);
         return json;

@@ -1,0 +1,12 @@
+package org.pdtoolkit.api;
+
+/** The HTTP endpoints of etcd. */
+public final class EtcdApi {
+    public static final Route<Object> HEALTH = Route.of(Route.ANY, "/health");
+    public static final Route<Object> VERSION = Route.of(Route.ANY, "/version");
+    public static final Route<Object> METRICS = Route.of(Route.ANY, "/metrics");
+    public static final Route<Object> LIVEZ = Route.of(Route.ANY, "/livez");
+    public static final Route<Object> READYZ = Route.of(Route.ANY, "/readyz");
+
+    private EtcdApi() {}
+}

@@ -1,0 +1,132 @@
+package org.pdtoolkit.api;
+
+import static org.pdtoolkit.api.Route.V1;
+import static org.pdtoolkit.api.Route.V2;
+
+import java.util.List;
+import java.util.Map;
+
+/** The members of the cluster, its leaders, and their health. */
+public final class MemberApi {
+    public static final Route<Members> MEMBERS =
+            Route.of("GET", V1 + "members").returning(Members.class);
+    public static final Route<Member> LEADER =
+            Route.of("GET", V1 + "leader").returning(Member.class);
+    public static final Route<Object> SET_PRIORITY = Route.of("POST", V1 + "members/name/{name}");
+    public static final Route<Object> DELETE_BY_NAME =
+            Route.of("DELETE", V1 + "members/name/{name}");
+    public static final Route<Object> DELETE_BY_ID = Route.of("DELETE", V1 + "members/id/{id}");
+    public static final Route<Object> RESIGN = Route.of("POST", V1 + "leader/resign");
+    public static final Route<Object> TRANSFER = Route.of("POST", V1 + "leader/transfer/{name}");
+    public static final Route<Object> TRANSFER_ALLOCATOR =
+            Route.of("POST", V1 + "tso/allocator/transfer/{name}");
+    public static final Route<List<MemberHealth>> HEALTH =
+            Route.of("GET", V1 + "health").listing(MemberHealth.class);
+    public static final Route<List<MemberHealth>> OLD_HEALTH =
+            Route.of("GET", "/pd/health").listing(MemberHealth.class);
+    public static final Route<Object> PING = Route.of("GET", V1 + "ping");
+    public static final Route<Object> OLD_PING = Route.of("GET", "/pd/ping");
+    public static final Route<Object> VERSION = Route.of("GET", V1 + "version");
+    public static final Route<BuildStatus> STATUS =
+            Route.of("GET", V1 + "status").returning(BuildStatus.class);
+    public static final Route<Object> READY = Route.of("GET", V2 + "ready");
+    public static final Route<Object> LIVEZ = Route.of("GET", V2 + "livez");
+    public static final Route<Object> READYZ = Route.of("GET", V2 + "readyz");
+
+    private MemberApi() {}
+
+    /**
+     * A PD member. Every field is absent for an allocator without a leader.
+     *
+     * @param name empty if the member has never started
+     * @param leaderPriority higher values are preferred as leader
+     */
+    public record Member(
+            @Omitted String name,
+            @Omitted @Unsigned long memberId,
+            @Omitted List<String> peerUrls,
+            @Omitted List<String> clientUrls,
+            @Omitted int leaderPriority,
+            @Omitted String deployPath,
+            @Omitted String binaryVersion,
+            @Omitted String gitHash,
+            @Omitted String dcLocation) {
+        /** Returns the member id as an unsigned decimal. */
+        public String id() {
+            return Long.toUnsignedString(memberId);
+        }
+    }
+
+    /** The id is 0 if the responding member does not know it yet. */
+    public record Header(@Omitted @Unsigned long clusterId) {}
+
+    /**
+     * The member list. PD omits the members, together with the leader, while it starts.
+     *
+     * @param leaderLoading whether the PD leader still loads its regions
+     * @param tsoAllocatorLeaders the leader of each local TSO allocator, by datacentre
+     */
+    public record Members(
+            Header header,
+            @Omitted List<Member> members,
+            @Nullable @Named("leader") Member pdLeader,
+            @Nullable @Named("etcd_leader") Member raftLeader,
+            @Omitted boolean leaderLoading,
+            @Omitted Map<String, Member> tsoAllocatorLeaders) {
+        public Members {
+            if (pdLeader != null && members.isEmpty()) {
+                throw InvalidJsonException.missing("members");
+            }
+        }
+
+        /** Returns the cluster id as an unsigned decimal. */
+        public String clusterId() {
+            return Long.toUnsignedString(header.clusterId);
+        }
+
+        public boolean hasClusterId() {
+            return header.clusterId != 0;
+        }
+
+        /** Returns the name of the PD leader; empty if there is none, or it loads its regions. */
+        public String leader() {
+            return pdLeader == null || leaderLoading ? "" : pdLeader.name;
+        }
+
+        /** Returns the name of the Raft leader; empty if there is none. */
+        public String etcdLeader() {
+            return raftLeader == null ? "" : raftLeader.name;
+        }
+
+        /** Returns the names of the started members, in PD's order. */
+        public List<String> names() {
+            return members.stream().map(Member::name).filter(name -> !name.isEmpty()).toList();
+        }
+
+        /** Returns the leader priority of a member, or 0 if the member is unknown. */
+        public long priorityOf(String name) {
+            return members.stream()
+                    .filter(one -> one.name.equals(name))
+                    .mapToLong(Member::leaderPriority)
+                    .findFirst()
+                    .orElse(0);
+        }
+    }
+
+    /** Whether a member responds to a ping of the member that was asked. */
+    public record MemberHealth(
+            String name, @Unsigned long memberId, List<String> clientUrls, boolean health) {
+        /** Returns the member id as an unsigned decimal. */
+        public String id() {
+            return Long.toUnsignedString(memberId);
+        }
+    }
+
+    /** A member's build, and the Unix time of its start. */
+    public record BuildStatus(
+            String buildTs,
+            String version,
+            String gitHash,
+            long startTimestamp,
+            @Added String kernelType) {}
+}

@@ -1,0 +1,112 @@
+package org.pdtoolkit.api;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/** The JSON field of a record's component. */
+public record RecordField(String name, Method accessor, Presence presence, boolean unsigned) {
+    /** Whether a field may be absent. The annotations of the same names describe the cases. */
+    public enum Presence {
+        REQUIRED,
+        OMITTED,
+        NULLABLE,
+        ADDED
+    }
+
+    private static final Map<Class<?>, Object> ZEROS =
+            Map.of(
+                    long.class,
+                    0L,
+                    int.class,
+                    0,
+                    double.class,
+                    0.0,
+                    boolean.class,
+                    false,
+                    String.class,
+                    "",
+                    List.class,
+                    List.of(),
+                    Map.class,
+                    Map.of());
+
+    private static final ClassValue<List<RecordField>> FIELDS =
+            new ClassValue<>() {
+                @Override
+                protected List<RecordField> computeValue(Class<?> type) {
+                    List<RecordField> fields = new ArrayList<>();
+                    for (RecordComponent component : type.getRecordComponents()) {
+                        fields.add(describe(component));
+                    }
+                    return List.copyOf(fields);
+                }
+            };
+
+    /** Returns the fields of a record, in the order of its components. */
+    public static List<RecordField> of(Class<?> record) {
+        return FIELDS.get(record);
+    }
+
+    private static RecordField describe(RecordComponent component) {
+        Presence presence = Presence.REQUIRED;
+        if (component.isAnnotationPresent(Omitted.class)) {
+            presence = Presence.OMITTED;
+        } else if (component.isAnnotationPresent(Nullable.class)) {
+            presence = Presence.NULLABLE;
+        } else if (component.isAnnotationPresent(Added.class)) {
+            presence = Presence.ADDED;
+        }
+        Named named = component.getAnnotation(Named.class);
+        Method accessor = component.getAccessor();
+        accessor.setAccessible(true);
+        return new RecordField(
+                named == null ? snakeCase(component.getName()) : named.value(),
+                accessor,
+                presence,
+                component.isAnnotationPresent(Unsigned.class));
+    }
+
+    private static String snakeCase(String camelCase) {
+        StringBuilder name = new StringBuilder();
+        for (int i = 0; i < camelCase.length(); i++) {
+            char c = camelCase.charAt(i);
+            name.append(Character.isUpperCase(c) ? "_" : "").append(Character.toLowerCase(c));
+        }
+        return name.toString();
+    }
+
+    public Type type() {
+        return accessor.getGenericReturnType();
+    }
+
+    /** Returns what the field reads as if it is absent or null. */
+    Object zero() {
+        return presence == Presence.NULLABLE ? null : ZEROS.get(accessor.getReturnType());
+    }
+
+    /** Returns whether the field is left out if it has this value. */
+    boolean omits(Object value) {
+        return switch (presence) {
+            case REQUIRED, ADDED -> false;
+            case NULLABLE -> value == null;
+            case OMITTED ->
+                    value == null
+                            || value.equals(zero())
+                            || value instanceof Collection<?> items && items.isEmpty();
+        };
+    }
+
+    Object valueIn(Object record) {
+        try {
+            return accessor.invoke(record);
+        } catch (IllegalAccessException | InvocationTargetException e) {
+            throw new IllegalStateException("cannot read " + accessor, e);
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package org.pdtoolkit.api;
+
+import static org.pdtoolkit.api.Route.RESOURCES;
+
+/** The resource manager. */
+public final class ResourceApi {
+    public static final Route<Object> CONTROLLER = Route.of("GET", RESOURCES + "config/controller");
+    public static final Route<Object> SET_CONTROLLER =
+            Route.of("POST", RESOURCES + "config/controller");
+    public static final Route<Object> GROUPS = Route.of("GET", RESOURCES + "config/groups");
+    public static final Route<Object> GROUP = Route.of("GET", RESOURCES + "config/group/{name}");
+    public static final Route<Object> CREATE_GROUP = Route.of("POST", RESOURCES + "config/group");
+    public static final Route<Object> UPDATE_GROUP = Route.of("PUT", RESOURCES + "config/group");
+    public static final Route<Object> DELETE_GROUP =
+            Route.of("DELETE", RESOURCES + "config/group/{name}");
+    public static final Route<Object> LIMIT =
+            Route.of("GET", RESOURCES + "config/keyspace/service-limit");
+    public static final Route<Object> SET_LIMIT =
+            Route.of("POST", RESOURCES + "config/keyspace/service-limit");
+    public static final Route<Object> KEYSPACE_LIMIT =
+            Route.of("GET", RESOURCES + "config/keyspace/service-limit/{keyspace}");
+    public static final Route<Object> SET_KEYSPACE_LIMIT =
+            Route.of("POST", RESOURCES + "config/keyspace/service-limit/{keyspace}");
+
+    private ResourceApi() {}
+}

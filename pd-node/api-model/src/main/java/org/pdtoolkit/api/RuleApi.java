@@ -1,0 +1,167 @@
+package org.pdtoolkit.api;
+
+import static org.pdtoolkit.api.Route.V1;
+
+import java.util.List;
+import org.pdtoolkit.schedule.rule.LabelRule;
+import org.pdtoolkit.schedule.rule.Rule;
+import org.pdtoolkit.schedule.rule.RuleGroup;
+import org.pdtoolkit.schedule.rule.RuleInput;
+
+/** Placement rules and their groups, and region label rules. */
+public final class RuleApi {
+    public static final Route<List<PlacementRule>> RULES =
+            Route.of("GET", V1 + "config/rules").listing(PlacementRule.class);
+    public static final Route<Object> SET_RULES = Route.of("POST", V1 + "config/rules");
+    public static final Route<Object> BATCH = Route.of("POST", V1 + "config/rules/batch");
+    public static final Route<List<PlacementRule>> RULES_OF_GROUP =
+            Route.of("GET", V1 + "config/rules/group/{group}").listing(PlacementRule.class);
+    public static final Route<List<PlacementRule>> RULES_OF_REGION =
+            Route.of("GET", V1 + "config/rules/region/{region}").listing(PlacementRule.class);
+    public static final Route<Object> FIT =
+            Route.of("GET", V1 + "config/rules/region/{region}/detail");
+    public static final Route<List<PlacementRule>> RULES_OF_KEY =
+            Route.of("GET", V1 + "config/rules/key/{key}").listing(PlacementRule.class);
+    public static final Route<PlacementRule> RULE =
+            Route.of("GET", V1 + "config/rule/{group}/{id}").returning(PlacementRule.class);
+    public static final Route<Object> SET_RULE =
+            Route.of("POST", V1 + "config/rule").taking(PlacementRule.class);
+    public static final Route<Object> DELETE_RULE =
+            Route.of("DELETE", V1 + "config/rule/{group}/{id}");
+    public static final Route<List<Group>> GROUPS =
+            Route.of("GET", V1 + "config/rule_groups").listing(Group.class);
+    public static final Route<Group> GROUP =
+            Route.of("GET", V1 + "config/rule_group/{id}").returning(Group.class);
+    public static final Route<Object> SET_GROUP =
+            Route.of("POST", V1 + "config/rule_group").taking(Group.class);
+    public static final Route<Object> DELETE_GROUP =
+            Route.of("DELETE", V1 + "config/rule_group/{id}");
+    public static final Route<List<Bundle>> BUNDLES =
+            Route.of("GET", V1 + "config/placement-rule").listing(Bundle.class);
+    public static final Route<Object> SET_BUNDLES = Route.of("POST", V1 + "config/placement-rule");
+    public static final Route<Bundle> BUNDLE =
+            Route.of("GET", V1 + "config/placement-rule/{group}").returning(Bundle.class);
+    public static final Route<Object> SET_BUNDLE =
+            Route.of("POST", V1 + "config/placement-rule/{group}").taking(Bundle.class);
+    public static final Route<Object> DELETE_BUNDLE =
+            Route.of("DELETE", V1 + "config/placement-rule/{group}");
+    public static final Route<List<RegionLabelRule>> LABEL_RULES =
+            Route.of("GET", V1 + "config/region-label/rules").listing(RegionLabelRule.class);
+    public static final Route<Object> PATCH_LABEL_RULES =
+            Route.of("PATCH", V1 + "config/region-label/rules");
+    public static final Route<List<RegionLabelRule>> LABEL_RULES_BY_ID =
+            Route.of("GET", V1 + "config/region-label/rules/ids").listing(RegionLabelRule.class);
+    public static final Route<RegionLabelRule> LABEL_RULE =
+            Route.of("GET", V1 + "config/region-label/rule/{%id}").returning(RegionLabelRule.class);
+    public static final Route<Object> SET_LABEL_RULE =
+            Route.of("POST", V1 + "config/region-label/rule").taking(RegionLabelRule.class);
+    public static final Route<Object> DELETE_LABEL_RULE =
+            Route.of("DELETE", V1 + "config/region-label/rule/{%id}");
+    public static final Route<Object> REGION_LABELS = Route.of("GET", V1 + "region/id/{id}/labels");
+    public static final Route<Object> REGION_LABEL =
+            Route.of("GET", V1 + "region/id/{id}/label/{key}");
+
+    private RuleApi() {}
+
+    /** A placement rule, with its keys in hex. PD stores a rule in this form. */
+    public record PlacementRule(
+            String groupId,
+            String id,
+            @Omitted long index,
+            @Omitted boolean override,
+            String startKey,
+            String endKey,
+            String role,
+            @Added boolean isWitness,
+            long count,
+            @Omitted List<Constraint> labelConstraints,
+            @Omitted List<String> locationLabels,
+            @Omitted String isolationLevel,
+            @Omitted long version,
+            @Omitted long createTimestamp) {
+        public static PlacementRule of(Rule rule) {
+            return new PlacementRule(
+                    rule.groupId(),
+                    rule.id(),
+                    rule.index(),
+                    rule.override(),
+                    rule.span().start().toHex(),
+                    rule.span().end().toHex(),
+                    rule.role().text(),
+                    rule.witness(),
+                    rule.count(),
+                    rule.constraints().stream()
+                            .map(one -> new Constraint(one.key(), one.op().text(), one.values()))
+                            .toList(),
+                    rule.locationLabels(),
+                    rule.isolationLevel(),
+                    rule.version(),
+                    rule.createdSeconds());
+        }
+
+        /** Returns the rule in the scheduler's type, without its version and time of creation. */
+        public RuleInput input() {
+            return new RuleInput(
+                    groupId,
+                    id,
+                    index,
+                    override,
+                    startKey,
+                    endKey,
+                    role,
+                    isWitness,
+                    count,
+                    labelConstraints.stream()
+                            .map(one -> new RuleInput.Constraint(one.key, one.op, one.values))
+                            .toList(),
+                    locationLabels,
+                    isolationLevel,
+                    0,
+                    0);
+        }
+    }
+
+    /** A condition on the labels of the stores that may hold a rule's peers. */
+    public record Constraint(
+            @Omitted String key, @Omitted String op, @Omitted List<String> values) {}
+
+    /** A rule group. PD stores a group in this form. */
+    public record Group(@Added String id, @Omitted long index, @Omitted boolean override) {
+        public static Group of(RuleGroup group) {
+            return new Group(group.id(), group.index(), group.override());
+        }
+    }
+
+    /** A rule group with its rules. */
+    public record Bundle(
+            String groupId, long groupIndex, boolean groupOverride, List<PlacementRule> rules) {}
+
+    /** The labels of the regions in some key ranges. PD stores a rule in this form. */
+    public record RegionLabelRule(
+            String id, long index, List<RegionLabel> labels, String ruleType, List<Range> data) {
+        public static RegionLabelRule of(LabelRule rule) {
+            return new RegionLabelRule(
+                    rule.id(),
+                    rule.index(),
+                    rule.labels().stream()
+                            .map(one ->
+                                    new RegionLabel(
+                                            one.key(),
+                                            one.value(),
+                                            one.ttl(),
+                                            one.ttl().isEmpty() ? "" : one.startAt()))
+                            .toList(),
+                    "key-range",
+                    rule.spans().stream()
+                            .map(span -> new Range(span.start().toHex(), span.end().toHex()))
+                            .toList());
+        }
+    }
+
+    /** A label that lasts for its TTL from {@code startAt}, or forever if it has none. */
+    public record RegionLabel(
+            String key, String value, @Omitted String ttl, @Omitted String startAt) {}
+
+    /** A key range in hex. */
+    public record Range(String startKey, String endKey) {}
+}
